@@ -419,7 +419,7 @@ public sealed class CommandContext
 
     private sealed class NullSessionHost : ISessionHost
     {
-        public ConnectionBuffers Buffers => default;
+        public ConnectionBufferSizes Buffers => default;
 
         public void OutputReady()
         {

@@ -42,7 +42,7 @@ public sealed class CommandEngine : IDisposable
         Random = new RandomSequence(randomSeed);
         Closing = new SessionClosing(this);
         Housekeeping = new Housekeeping(this);
-        KeyChanges = new KeyChanges(this);
+        KeyChanges = new KeyChangeNotifier(this);
         Indexes = new IndexCatalog(this, randomSeed);
         Queries = new QueryScheduler(this);
         Events = new HostEvents(this);
@@ -53,7 +53,7 @@ public sealed class CommandEngine : IDisposable
         settings.NotifyKeyspaceEventsChanged += KeyChanges.WatchNewKeys;
         KeyChanges.WatchNewKeys();
         Server = server;
-        Routers = new RouterSessions(this);
+        Routers = new RouterReconnectHistory(this);
         Replication = replication;
         Statistics = new ServerStatistics(Table.IdCount);
         SlowLog = new CommandLog(settings, Setting.SlowLogMaxLength);
@@ -80,7 +80,7 @@ public sealed class CommandEngine : IDisposable
         SuccessorForwarder = new NewMasterForwarder(this);
         ShardSettings = new ShardSettings(this);
         ForeignKeys = new ForeignSlotKeys(this);
-        MoveMarks = new SlotMoveMarks(this);
+        MoveMarks = new SlotMoveWriteTagger(this);
         Slots = new SlotOwnership(this);
         _lookAhead = new RequestPrefetcher(this);
     }
@@ -166,7 +166,7 @@ public sealed class CommandEngine : IDisposable
     internal ForeignSlotKeys ForeignKeys { get; }
 
     /// <summary>Tracks which writes in the replication stream belong to a slot move.</summary>
-    internal SlotMoveMarks MoveMarks { get; }
+    internal SlotMoveWriteTagger MoveMarks { get; }
 
     /// <summary>
     /// The cluster as a session sees it: null for a router's client, which expects a single server. Pass a null session for the node's own view.
@@ -201,13 +201,13 @@ public sealed class CommandEngine : IDisposable
     public SessionClosing Closing { get; }
 
     /// <summary>Session changes that routers must learn about when they reconnect.</summary>
-    public RouterSessions Routers { get; }
+    public RouterReconnectHistory Routers { get; }
 
     /// <summary>The engine's periodic and background work between requests.</summary>
     public Housekeeping Housekeeping { get; }
 
     /// <summary>Reports changed keys to WATCH, blocked clients, client-side caches and indexes.</summary>
-    public KeyChanges KeyChanges { get; }
+    public KeyChangeNotifier KeyChanges { get; }
 
     /// <summary>The search indexes.</summary>
     public IndexCatalog Indexes { get; }

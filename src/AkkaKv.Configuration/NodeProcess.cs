@@ -20,7 +20,7 @@ internal sealed class NodeProcess : INodeListener
     private readonly Machine _machine;
     private readonly INodeProcessEnvironment _shell;
     private readonly SerialQueue _queue;
-    private NodeRunResources? _run;
+    private RunningNodeHandles? _run;
     private bool _wasAskedToStop;
 
     /// <summary>Creates a process that has not started yet.</summary>
@@ -49,7 +49,7 @@ internal sealed class NodeProcess : INodeListener
 
     void INodeListener.OnStopped(NodeStopResult outcome) => Post(life => OnStopped(life, outcome));
 
-    private void Post(Action<NodeRunResources> step) => _queue.Post(() =>
+    private void Post(Action<RunningNodeHandles> step) => _queue.Post(() =>
     {
         if (_run is { } life)
         {
@@ -71,7 +71,7 @@ internal sealed class NodeProcess : INodeListener
     {
         while (_shell.LoadConfiguration() is { Settings: { } settings } configuration)
         {
-            _run = new NodeRunResources(settings, _shell.OpenLog(settings));
+            _run = new RunningNodeHandles(settings, _shell.OpenLog(settings));
             if (TryStart(_run, configuration))
             {
                 return;
@@ -84,7 +84,7 @@ internal sealed class NodeProcess : INodeListener
     }
 
     /// <summary>Starts the node. Returns false if the configuration must be read again, because the files that belong to it have changed.</summary>
-    private bool TryStart(NodeRunResources life, LoadedConfiguration configuration)
+    private bool TryStart(RunningNodeHandles life, LoadedConfiguration configuration)
     {
         NodeSettings settings = life.Settings;
         StartupWarnings.Write(configuration, life.Log);
@@ -112,7 +112,7 @@ internal sealed class NodeProcess : INodeListener
         return true;
     }
 
-    private void OnStopped(NodeRunResources life, NodeStopResult outcome)
+    private void OnStopped(RunningNodeHandles life, NodeStopResult outcome)
     {
         if (outcome.Failure is { } failure)
         {
@@ -157,13 +157,13 @@ internal sealed class NodeProcess : INodeListener
 
     private void EndRun()
     {
-        NodeRunResources? life = _run;
+        RunningNodeHandles? life = _run;
         _run = null;
         life?.Dispose();
     }
 
     /// <summary>The resources of one run of the node, in the order in which they are acquired.</summary>
-    private sealed class NodeRunResources(NodeSettings settings, ILoggerFactory loggers) : IDisposable
+    private sealed class RunningNodeHandles(NodeSettings settings, ILoggerFactory loggers) : IDisposable
     {
         public NodeSettings Settings => settings;
 

@@ -29,7 +29,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
         Expiry = new ExpiryIndex(Heap);
         ExpiringHashes = new ExpiringHashes(Heap, hasher);
         ExpiringProducers = new ExpiringHashes(Heap, hasher);
-        Marks = new SnapshotMarks(Heap, hasher);
+        Marks = new RunningSnapshotRegistry(Heap, hasher);
         Reclaimer = new ValueReclaimer(Heap);
     }
 
@@ -59,7 +59,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     public TableEnumerator Entries => new(_root);
 
     /// <summary>The snapshots that are iterating over this database's contents.</summary>
-    public SnapshotMarks Marks { get; }
+    public RunningSnapshotRegistry Marks { get; }
 
     /// <summary>Holds the values that were removed from the database and are not freed yet.</summary>
     public ValueReclaimer Reclaimer { get; }

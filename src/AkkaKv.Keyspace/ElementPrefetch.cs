@@ -79,7 +79,7 @@ public sealed unsafe class ElementPrefetch
         }
 
         var table = TableOf(database, entry);
-        var first = new CountedTree(&((SortedSetRoot*)entry.Block.ValueAddress)->Tree, database.Contents.Heap).At(highest ? table.Count - 1 : 0);
+        var first = new OrderStatisticTree(&((SortedSetRoot*)entry.Block.ValueAddress)->Tree, database.Contents.Heap).At(highest ? table.Count - 1 : 0);
         var cursor = first;
         for (var left = count; left > 0 && cursor.Exists; left--)
         {

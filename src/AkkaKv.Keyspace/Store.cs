@@ -173,7 +173,7 @@ public sealed class Store : IDisposable
     }
 
     /// <summary>How the store's memory is laid out, for reports.</summary>
-    public StoreMemory DescribeMemory()
+    public StoreMemoryUsage DescribeMemory()
     {
         var (active, resident, reserved, large) = (0L, 0L, 0L, 0L);
         foreach (var heap in AllHeaps)
@@ -184,7 +184,7 @@ public sealed class Store : IDisposable
             large += heap.LargeBytes;
         }
 
-        return new StoreMemory(UsedMemory, active, resident, reserved, large);
+        return new StoreMemoryUsage(UsedMemory, active, resident, reserved, large);
     }
 
     /// <summary>Reports the slab usage of each block size in use, by ascending size.</summary>

@@ -12,7 +12,7 @@ public sealed record ConnectRequest(string Host, int Port, TlsContext? Tls = nul
     /// <summary>The address to connect from, if this machine has it; null: the system chooses.</summary>
     public IPAddress? Source { get; init; }
 
-    /// <summary>The limit for lookup and connecting together, and again for the TLS handshake; null: the limits of <see cref="Connector"/>.</summary>
+    /// <summary>The limit for lookup and connecting together, and again for the TLS handshake; null: the limits of <see cref="TcpConnector"/>.</summary>
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>Requests that the threads that serve accepted sockets serve this socket too. That is faster, but blocks a thread while connecting. It applies only to an IP address, without TLS or other options.</summary>

@@ -36,12 +36,12 @@ internal static class ReceiveBuffers
         return GC.AllocateUninitializedArray<byte>(Size);
     }
 
-    /// <summary>Returns a buffer, or a larger one from <see cref="LargeArrays"/>. If the pool is full, the buffer is left to the garbage collector.</summary>
+    /// <summary>Returns a buffer, or a larger one from <see cref="LargeArrayPool"/>. If the pool is full, the buffer is left to the garbage collector.</summary>
     public static void Return(byte[] buffer)
     {
         if (buffer.Length != Size)
         {
-            LargeArrays.Release(buffer);
+            LargeArrayPool.Release(buffer);
             return;
         }
 

@@ -24,7 +24,7 @@ public sealed class SystemNetwork : INetwork
 
     /// <inheritdoc/>
     public IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted) =>
-        Listeners.Open(hosts, port, tlsPort, backlog, tls, (socket, portTls) => accepted(SystemSocket.Accepted(socket, portTls)));
+        PlainAndTlsListeners.Open(hosts, port, tlsPort, backlog, tls, (socket, portTls) => accepted(SystemSocket.Accepted(socket, portTls)));
 
     /// <inheritdoc/>
     public IListener ListenUnix(string path, UnixFileMode permissions, string group, int backlog, Action<ConnectedSocket> accepted) =>
@@ -71,15 +71,15 @@ public sealed class SystemNetwork : INetwork
             return new ConnectResult(request switch
             {
                 { Timeout: { } timeout } =>
-                    await Connector.ConnectAsync(request.Host, request.Port, request.Tls, request.Source, timeout).ConfigureAwait(false),
+                    await TcpConnector.ConnectAsync(request.Host, request.Port, request.Tls, request.Source, timeout).ConfigureAwait(false),
                 { SharesAcceptedThreads: true, Tls: null, Source: null } when IPAddress.TryParse(request.Host, out var address) =>
                     ConnectBlocking(new IPEndPoint(address, request.Port)),
                 { IsLongLived: true, Tls: null } => SystemSocket.Unwatched(
-                    await Connector.ConnectAsync(request.Host, request.Port, CancellationToken.None, request.Source, isUnwatched: true).ConfigureAwait(false)),
-                _ => await Connector.ConnectAsync(request.Host, request.Port, request.Tls, request.Source).ConfigureAwait(false),
+                    await TcpConnector.ConnectAsync(request.Host, request.Port, CancellationToken.None, request.Source, isUnwatched: true).ConfigureAwait(false)),
+                _ => await TcpConnector.ConnectAsync(request.Host, request.Port, request.Tls, request.Source).ConfigureAwait(false),
             });
         }
-        catch (Exception e) when (Connector.IsFailure(e) || e is ArgumentException or ObjectDisposedException)
+        catch (Exception e) when (TcpConnector.IsFailure(e) || e is ArgumentException or ObjectDisposedException)
         {
             return new ConnectResult(e);
         }
@@ -88,7 +88,7 @@ public sealed class SystemNetwork : INetwork
     private static SystemSocket ConnectBlocking(IPEndPoint endPoint)
     {
         var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        using var deadline = new CancellationTokenSource(Connector.Timeout);
+        using var deadline = new CancellationTokenSource(TcpConnector.Timeout);
         try
         {
             using (deadline.Token.UnsafeRegister(static late => ((Socket)late!).Dispose(), socket))

@@ -470,7 +470,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         {
             if (Buffer.Length < ReceiveBuffers.Size)
             {
-                var buffer = _roomWanted > ReceiveBuffers.Size ? LargeArrays.Take(_roomWanted) : ReceiveBuffers.Take();
+                var buffer = _roomWanted > ReceiveBuffers.Size ? LargeArrayPool.Take(_roomWanted) : ReceiveBuffers.Take();
                 System.Buffer.BlockCopy(Buffer, InputStart, buffer, 0, unread);
                 Buffer = buffer;
             }
@@ -486,7 +486,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         // The receive buffer doubles only when it is full: memory follows the bytes that arrived, never a length that was merely announced.
         var target = unread <= Buffer.Length / 2
             ? Buffer
-            : LargeArrays.Take((int)Math.Min(Buffer.Length * 2L, Array.MaxLength));
+            : LargeArrayPool.Take((int)Math.Min(Buffer.Length * 2L, Array.MaxLength));
         System.Buffer.BlockCopy(Buffer, InputStart, target, 0, unread);
         if (target != Buffer)
         {

@@ -11,7 +11,7 @@ namespace AkkaKv.Protocol;
 public sealed class OutputBuffer : IBufferWriter<byte>
 {
     /// <summary>
-    /// Writes of at least this length get their own segments from <see cref="LargeArrays"/>, each up to <see cref="LargeSegmentMax"/> long. They would drain
+    /// Writes of at least this length get their own segments from <see cref="LargeArrayPool"/>, each up to <see cref="LargeSegmentMax"/> long. They would drain
     /// the pool of small segments, or make it too large.
     /// </summary>
     private const int LargeWriteMin = 256 * 1024;

@@ -30,7 +30,7 @@ internal sealed class OutputSegment(byte[] bytes, IMemoryOwner<byte>? lent = nul
         }
         else if (Bytes.Length != OutputSegmentPool.SegmentSize)
         {
-            LargeArrays.Release(Bytes);
+            LargeArrayPool.Release(Bytes);
         }
         else
         {
@@ -42,7 +42,7 @@ internal sealed class OutputSegment(byte[] bytes, IMemoryOwner<byte>? lent = nul
 
     /// <summary>Creates a segment with a pinned array of at least <paramref name="size"/> bytes.</summary>
     public static OutputSegment OfSize(int size) =>
-        new(size > OutputSegmentPool.SegmentSize ? LargeArrays.Take(size) : GC.AllocateUninitializedArray<byte>(size, pinned: true));
+        new(size > OutputSegmentPool.SegmentSize ? LargeArrayPool.Take(size) : GC.AllocateUninitializedArray<byte>(size, pinned: true));
 
     public int Free => lent is null ? Bytes.Length - End : 0;
 }
@@ -77,7 +77,7 @@ internal static class OutputSegmentPool
             }
         }
 
-        return new OutputSegment(LargeArrays.TakeExactly(SegmentSize));
+        return new OutputSegment(LargeArrayPool.TakeExactly(SegmentSize));
     }
 
     public static void Return(OutputSegment segment)
@@ -102,6 +102,6 @@ internal static class OutputSegmentPool
         }
 
         // Return the segment's array: as garbage it would stay resident until the next full collection, which may never come.
-        LargeArrays.Return(segment.Bytes);
+        LargeArrayPool.Return(segment.Bytes);
     }
 }

@@ -178,16 +178,16 @@ public sealed class ReplyWriter(OutputBuffer output)
     /// Begins an array whose length is only known after its items: write them, then call <see cref="EndArray"/>. It costs up to a segment of memory,
     /// so count beforehand where that is cheap.
     /// </summary>
-    public OpenAggregate BeginArray() => new(Muted ? null : Output.OpenGap());
+    public UnfinishedAggregateReply BeginArray() => new(Muted ? null : Output.OpenGap());
 
     /// <summary>Completes <paramref name="open"/> as an array of <paramref name="count"/> items.</summary>
-    public void EndArray(in OpenAggregate open, long count) => End(open, (byte)'*', count);
+    public void EndArray(in UnfinishedAggregateReply open, long count) => End(open, (byte)'*', count);
 
     /// <summary>Completes <paramref name="open"/> as a map of <paramref name="count"/> pairs.</summary>
-    public void EndMap(in OpenAggregate open, long count) => End(open, RespVersion == 2 ? (byte)'*' : (byte)'%', RespVersion == 2 ? count * 2 : count);
+    public void EndMap(in UnfinishedAggregateReply open, long count) => End(open, RespVersion == 2 ? (byte)'*' : (byte)'%', RespVersion == 2 ? count * 2 : count);
 
     /// <summary>Completes <paramref name="open"/> as a set of <paramref name="count"/> items.</summary>
-    public void EndSet(in OpenAggregate open, long count) => End(open, RespVersion == 2 ? (byte)'*' : (byte)'~', count);
+    public void EndSet(in UnfinishedAggregateReply open, long count) => End(open, RespVersion == 2 ? (byte)'*' : (byte)'~', count);
 
     /// <summary>
     /// A double: in RESP2 a bulk string. 17 significant digits as %.17g of C writes them, unless <see cref="ShortestDoubles"/> is set; infinities are
@@ -340,7 +340,7 @@ public sealed class ReplyWriter(OutputBuffer output)
         }
     }
 
-    private void End(in OpenAggregate open, byte type, long count)
+    private void End(in UnfinishedAggregateReply open, byte type, long count)
     {
         if (open.Gap is null)
         {
@@ -405,9 +405,9 @@ public sealed class ReplyWriter(OutputBuffer output)
 }
 
 /// <summary>An aggregate reply whose header is not written yet.</summary>
-public readonly struct OpenAggregate
+public readonly struct UnfinishedAggregateReply
 {
-    internal OpenAggregate(OutputSegment? gap) => Gap = gap;
+    internal UnfinishedAggregateReply(OutputSegment? gap) => Gap = gap;
 
     internal OutputSegment? Gap { get; }
 }

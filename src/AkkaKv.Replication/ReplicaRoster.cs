@@ -124,15 +124,15 @@ public sealed class ReplicaRoster
     }
 
     /// <summary>The replicas as INFO shows them.</summary>
-    public IReadOnlyList<ReplicaView> Views(long now) =>
+    public IReadOnlyList<AttachedReplicaStatus> Views(long now) =>
         [.. _members.Select(member => member.View(now))];
 
     /// <summary>The latest connection of the replica with this address (case-insensitive) and port, as INFO shows them; null if there is none.</summary>
-    public ReplicaView? Find(string address, long port) =>
+    public AttachedReplicaStatus? Find(string address, long port) =>
         _members.FindLast(member => member.IsAt(address, port))?.View(0);
 
     /// <summary>The first online replica that has confirmed <paramref name="offset"/>; null if there is none.</summary>
-    public ReplicaView? FindSynced(long offset) =>
+    public AttachedReplicaStatus? FindSynced(long offset) =>
         _members.Find(member => member.Counts && member.Offset >= offset)?.View(0);
 
     /// <summary>Finds a replica by its number. Called for each acknowledgement, so it allocates no closure.</summary>
@@ -181,7 +181,7 @@ public sealed class ReplicaRoster
         /// <summary>Redis shows no lag for a replica that is not online yet.</summary>
         public long LagSeconds(long now) => State == ReplicaState.Online ? (now - AckedAt) / 1000 : 0;
 
-        public ReplicaView View(long now) => new(Number, Address, Port, State, Math.Max(0, Offset), LagSeconds(now));
+        public AttachedReplicaStatus View(long now) => new(Number, Address, Port, State, Math.Max(0, Offset), LagSeconds(now));
     }
 }
 
@@ -192,4 +192,4 @@ public sealed class ReplicaRoster
 /// <param name="State">The state of the replica's link.</param>
 /// <param name="Offset">The highest replication offset that the replica has acknowledged.</param>
 /// <param name="LagSeconds">Seconds since the replica's last acknowledgement.</param>
-public sealed record ReplicaView(long Number, string Address, int Port, ReplicaState State, long Offset, long LagSeconds);
+public sealed record AttachedReplicaStatus(long Number, string Address, int Port, ReplicaState State, long Offset, long LagSeconds);

@@ -28,7 +28,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     private bool _failoverOutcomeUnknown;
     private bool _hasMetUnsupported;
     private UpstreamInput.ReplicationPositionReported? _position;
-    private SnapshotPayload? _payload;
+    private SnapshotEndDetector? _payload;
     private long _attemptAt;
     private long _streamsSince;
     private long _ioAt;
@@ -157,7 +157,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     }
 
     /// <summary>The state of the link to the master, as INFO shows it.</summary>
-    public UpstreamView View() => new(
+    public MasterLinkStatus View() => new(
         Settings.Host,
         Settings.Port,
         State,
@@ -287,13 +287,13 @@ public sealed class UpstreamLink(UpstreamSettings settings)
 
     private void BeginSnapshot(long now, string line, List<UpstreamEffect> outbox)
     {
-        if (line.StartsWith("$EOF:", StringComparison.Ordinal) && line.Length == 5 + SnapshotPayload.MarkLength)
+        if (line.StartsWith("$EOF:", StringComparison.Ordinal) && line.Length == 5 + SnapshotEndDetector.MarkLength)
         {
-            _payload = SnapshotPayload.UntilMark(Encoding.Latin1.GetBytes(line[5..]));
+            _payload = SnapshotEndDetector.UntilMark(Encoding.Latin1.GetBytes(line[5..]));
         }
         else if (line[0] == '$' && long.TryParse(line.AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out var length))
         {
-            _payload = SnapshotPayload.OfLength(length);
+            _payload = SnapshotEndDetector.OfLength(length);
         }
         else
         {

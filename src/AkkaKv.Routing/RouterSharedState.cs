@@ -13,14 +13,14 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
     private long _heldBytes;
     private int _resubscribing;
 
-    /// <summary>The source for <see cref="StatusRequests"/>; null: they are forwarded like any other INFO.</summary>
+    /// <summary>The source for <see cref="StatusInfoResponder"/>; null: they are forwarded like any other INFO.</summary>
     public IStatusSource? Status { get; init; }
 
     internal RouterLimits Limits => limits;
 
     internal SecretPair Secret => secret.Value;
 
-    internal RouterScripts Scripts { get; } = new();
+    internal RouterScriptCache Scripts { get; } = new();
 
     internal DefinitionChangeQueue Changes { get; } = new();
 

@@ -22,7 +22,7 @@ public sealed class MasterMonitor
     /// </summary>
     private const long BusyAfterDeathMs = 10_000;
 
-    private readonly SteadyClock _clock;
+    private readonly PauseExcludingClock _clock;
     private readonly TiltGuard _tilt;
     private readonly SubjectiveDownDetector _subjective;
     private readonly ObjectiveDownDetector _objective;
@@ -34,7 +34,7 @@ public sealed class MasterMonitor
     private readonly InstanceReportHandler _reports;
     private readonly RoleCorrection _correction;
     private readonly PeerTracker _peers;
-    private readonly RedisSentinels _redisSentinels;
+    private readonly RedisSentinelPeers _redisSentinels;
     private MasterSummary? _lastSummary;
     private bool _isStarted;
     private bool _isEnded;
@@ -63,7 +63,7 @@ public sealed class MasterMonitor
             Restore(restored);
         }
 
-        _clock = new SteadyClock(now);
+        _clock = new PauseExcludingClock(now);
         _tilt = new TiltGuard(State);
         _objective = new ObjectiveDownDetector(State);
         _votes = new VoterState(State);
@@ -76,7 +76,7 @@ public sealed class MasterMonitor
         _reports = new InstanceReportHandler(State, Failover);
         _correction = new RoleCorrection(State, Failover, _configuration);
         _peers = new PeerTracker(State, _votes, Failover, _schedule, _configuration, _leases);
-        _redisSentinels = new RedisSentinels(State, _peers, Failover);
+        _redisSentinels = new RedisSentinelPeers(State, _peers, Failover);
         NextDeadline = now;
     }
 
@@ -119,7 +119,7 @@ public sealed class MasterMonitor
 
     /// <summary>Takes in one input and advances everything to <paramref name="now"/>.</summary>
     /// <param name="now">The current time in monotonic milliseconds. A value smaller than the previous one triggers TILT.</param>
-    /// <param name="input">The event for the monitor to process; <see cref="TimePassed"/> if there is none.</param>
+    /// <param name="input">The event for the monitor to process; <see cref="MonitorTimerElapsed"/> if there is none.</param>
     /// <param name="outbox">Receives the effects that the caller must perform.</param>
     public void Step(long now, SentinelInput input, SentinelOutbox outbox)
     {
@@ -164,14 +164,14 @@ public sealed class MasterMonitor
     /// <returns>This sentinel's current vote: the candidate's id and the election epoch.</returns>
     public (string Leader, long LeaderEpoch) Vote(long now, string candidate, long epoch, SentinelOutbox outbox)
     {
-        Step(now, TimePassed.Instance, outbox);
+        Step(now, MonitorTimerElapsed.Instance, outbox);
         // With discovered voters, a candidate that is unknown here may still count this sentinel as a voter.
         if (State.Voters.AreDiscovered || State.Voters.Includes(candidate))
         {
             _desk.Vote(candidate, epoch);
         }
 
-        Step(now, TimePassed.Instance, outbox);
+        Step(now, MonitorTimerElapsed.Instance, outbox);
         return (State.Leader, State.LeaderEpoch);
     }
 
@@ -189,7 +189,7 @@ public sealed class MasterMonitor
     {
         switch (input)
         {
-            case TimePassed:
+            case MonitorTimerElapsed:
                 break;
             case LinkOpened opened:
                 if (!_redisSentinels.Opened(opened))
@@ -318,7 +318,7 @@ public sealed class MasterMonitor
             case IdentityChanged changed:
                 State.Identity = changed.Identity;
                 break;
-            case FailuresSimulated simulated:
+            case SimulateFailureRequested simulated:
                 State.SimulatedFailures = simulated.Flags;
                 break;
             case MonitoringEnded ended:

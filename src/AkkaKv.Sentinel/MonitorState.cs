@@ -44,7 +44,7 @@ internal sealed class MonitorState
     /// <summary>The time of the present step, monotonic milliseconds.</summary>
     public long Now { get; set; }
 
-    /// <summary>By how many milliseconds the monitor's time is ahead of the host's clock; see <see cref="SteadyClock.AheadMs"/>.</summary>
+    /// <summary>By how many milliseconds the monitor's time is ahead of the host's clock; see <see cref="PauseExcludingClock.AheadMs"/>.</summary>
     public long AheadOfHostMs { get; set; }
 
     public long StartedAt { get; }

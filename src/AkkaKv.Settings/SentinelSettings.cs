@@ -98,7 +98,7 @@ public sealed record SentinelSettings
             AnnounceHost = reader.Text($"{At}.announce-host"),
             AnnouncePort = reader.Port($"{At}.announce-port", allowZero: true),
             Password = reader.Secrets.Read($"{At}.password"),
-            UserLines = GatewayUsers.ReadDeclared(reader, At, SentinelPortTable.Value),
+            UserLines = GatewayUsers.ReadDeclared(reader, At, SentinelPortCommandTable.Value),
             UserPasswords = GatewayUsers.ReadPasswords(reader, At),
             PeerUser = reader.Text($"{At}.peer-user"),
             PeerPassword = reader.Secrets.Read($"{At}.peer-password"),

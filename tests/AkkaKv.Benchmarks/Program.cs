@@ -31,7 +31,7 @@ const string usage =
     {VectorOptions.Usage}
     {SearchOptions.Usage}
     {FootprintOptions.Usage}
-    {StartOptions.Usage}
+    {StartupBenchmarkOptions.Usage}
     {CacheOptions.Usage}
     {RdbOptions.Usage}
     {ReplicationOptions.Usage}
@@ -65,7 +65,7 @@ try
         ["rest", .. var rest] => IdleCostProbe.Execute(FootprintOptions.Parse(rest)),
         ["pauses", .. var rest] => GcPauseProbe.Execute(FootprintOptions.Parse(rest)),
         ["report", .. var rest] => ReportRun.Execute(ReportOptions.Parse(rest)),
-        ["start", .. var rest] => StartupTimeComparison.Execute(StartOptions.Parse(rest)),
+        ["start", .. var rest] => StartupTimeComparison.Execute(StartupBenchmarkOptions.Parse(rest)),
         ["cache", .. var rest] => CacheComparison.Execute(CacheOptions.Parse(rest)),
         ["rdb", .. var rest] => RdbComparison.Execute(RdbOptions.Parse(rest)),
         ["replication", .. var rest] => ReplicationComparison.Execute(ReplicationOptions.Parse(rest)),

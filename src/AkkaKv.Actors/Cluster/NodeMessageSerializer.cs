@@ -304,7 +304,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             PlaceManifest => new ShardAssignmentNotice(reader.ReadString(), ReadNodes(reader)) { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
             QuorumNodesManifest => new QuorumNodesUpdate(reader.ReadString(), reader.ReadString()),
             LeaveAskedManifest => new LeavePermissionRequest(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
-            LeaveAnsweredManifest => new LeavePermissionResponse((LeaveVerdict)reader.ReadByte()),
+            LeaveAnsweredManifest => new LeavePermissionResponse((NodeStopDecision)reader.ReadByte()),
             _ => throw new ArgumentException($"Unknown node message '{manifest}'.", nameof(manifest)),
         };
     }

@@ -13,7 +13,7 @@ internal sealed class ActorRequests(ActorSystem system, SerialQueue queue)
 
     /// <summary>Sends a request to an actor, and passes the answer to a callback. No answer comes if the actor has stopped.</summary>
     public void Send<TAnswer>(IActorRef actor, object request, Action<TAnswer> answered) =>
-        actor.Tell(request, new ReplyRef(system, answer => queue.Post(() => answered((TAnswer)answer))));
+        actor.Tell(request, new CallbackActorRef(system, answer => queue.Post(() => answered((TAnswer)answer))));
 
     /// <summary>Asks an actor to open its port.</summary>
     /// <param name="actor">The actor that is to open its port.</param>

@@ -29,7 +29,7 @@ internal sealed class ClusterActors : IClusterActorSystem
     private readonly RejoinLoop _rejoining;
     private readonly RejoinState _memory = new();
     private LocalActors _localActors = new(ActorRefs.Nobody, null, ActorRefs.Nobody);
-    private (AwaitLeavePermission Request, Action<LeaveVerdict> Answered)? _leaving;
+    private (AwaitLeavePermission Request, Action<NodeStopDecision> Answered)? _leaving;
     private volatile ActorSystem _system;
     private volatile IActorRef _node = ActorRefs.Nobody;
     private volatile IActorRef _place = ActorRefs.Nobody;
@@ -81,11 +81,11 @@ internal sealed class ClusterActors : IClusterActorSystem
     }
 
     /// <inheritdoc cref="INodeActors.AskToLeave"/>
-    public void AskToLeave(Action<LeaveVerdict> answered)
+    public void AskToLeave(Action<NodeStopDecision> answered)
     {
         if (_place.IsNobody())
         {
-            answered(LeaveVerdict.Go);
+            answered(NodeStopDecision.Go);
             return;
         }
 
@@ -119,7 +119,7 @@ internal sealed class ClusterActors : IClusterActorSystem
             return;
         }
 
-        Requests.Send<LeaveVerdict>(_place, request, verdict =>
+        Requests.Send<NodeStopDecision>(_place, request, verdict =>
         {
             if (_leaving is null)
             {

@@ -127,7 +127,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     public void WarmUp() => context.Systems.WarmUp(Local, _settings);
 
     /// <inheritdoc/>
-    public void AskToLeave(Action<LeaveVerdict> answered)
+    public void AskToLeave(Action<NodeStopDecision> answered)
     {
         if (_cluster is { } cluster)
         {
@@ -135,7 +135,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         }
         else
         {
-            answered(LeaveVerdict.Go);
+            answered(NodeStopDecision.Go);
         }
     }
 

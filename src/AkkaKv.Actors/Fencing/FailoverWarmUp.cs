@@ -30,7 +30,7 @@ internal static class FailoverWarmUp
         if (settings.Roles.HasFlag(RoleSet.Data))
         {
             TakeOver();
-            TakeoverPreloader.Load();
+            PromotionCodePreloader.Load();
         }
     }
 

@@ -22,11 +22,11 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
 
     public LeaseActor(NodeSettings settings, WriteFence fence)
     {
-        var turns = new ActorTurnScheduler(Self, Timers);
+        var turns = new ActorWorkScheduler(Self, Timers);
         _fence = fence;
         _sentinels = new SentinelRefs(new ActorClusterLinks(Context, Self));
         _keeper = new LeaseKeeper(settings, fence, _sentinels, turns, Context.GetMachine(), Context.GetActorLog().AsLog());
-        Receive<ActorTurnScheduler.ScheduledActorWork>(turns.Run);
+        Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
         Receive<LeaseGrant>(_keeper.OnGrant);
         Receive<ClusterMember>(OnMember);
         Receive<FenceRequest>(OnFenceRequest);

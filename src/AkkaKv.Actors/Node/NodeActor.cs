@@ -30,7 +30,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     private readonly IActorRef _keyspace;
     private readonly IActorRef _sentinel;
     private readonly IActorRef _router;
-    private readonly ActorTurnScheduler _turns;
+    private readonly ActorWorkScheduler _turns;
     private readonly ActorClusterLinks _links;
     private readonly ClusterRecordKeeper? _memory;
     private readonly NodeMessenger _messenger;
@@ -51,9 +51,9 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     public NodeActor(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings, RejoinState rejoin)
     {
         var machine = Context.GetMachine();
-        var local = new LocalRoles(MailboxOf(keyspace), MailboxOf(sentinel), MailboxOf(router));
+        var local = new LocalRoleMailboxes(MailboxOf(keyspace), MailboxOf(sentinel), MailboxOf(router));
         (_self, _keyspace, _sentinel, _router) = (self, keyspace, sentinel, router);
-        _turns = new ActorTurnScheduler(Self, Timers);
+        _turns = new ActorWorkScheduler(Self, Timers);
         _links = new ActorClusterLinks(Context, Self);
         _memory = ClusterRecordKeeper.IsKeptBy(settings) ? new ClusterRecordKeeper(settings, _turns, machine, _log) : null;
         _messenger = new NodeMessenger(_links, _members, _memory);
@@ -69,7 +69,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
             _memory.Saved += _announcer.PublishRecord;
         }
 
-        Receive<ActorTurnScheduler.ScheduledActorWork>(_turns.Run);
+        Receive<ActorWorkScheduler.ScheduledActorWork>(_turns.Run);
         Receive<MessagePublished>(OnPublished);
         Receive<ClusterMember>(OnMember);
         Receive<NodeAnnouncement>(OnAnnouncement);

@@ -20,13 +20,13 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
 
     public PlaceActor(NodeSettings settings, AutoShardSettings shards, IActorRef keyspace, Action<AssignmentChange> changed)
     {
-        var turns = new ActorTurnScheduler(Self, Timers);
+        var turns = new ActorWorkScheduler(Self, Timers);
         var links = new ActorClusterLinks(Context, Self);
         var sentinels = new SentinelRefs(links);
         _departure = new NodeDeparture(
             settings, shards.LeaveTimeout, sentinels, links, keyspace.AsMailbox(Self), turns, Context.GetMachine(), Context.GetActorLog().AsLog());
         var assignment = new ShardAssignment(settings.IsSpare, _departure, keyspace.AsMailbox(Self), turns, changed);
-        Receive<ActorTurnScheduler.ScheduledActorWork>(turns.Run);
+        Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
         Receive<ClusterMember>(member => sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status));
 
         // Only NodeActor knows the cluster id. It drops another cluster's assignment, and returns any other as VerifiedAssignment.

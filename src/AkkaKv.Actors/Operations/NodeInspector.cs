@@ -96,7 +96,7 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
 
     private Task<DataNodeReport> InspectKeyspace()
     {
-        var inspection = new KeyspaceInspection();
+        var inspection = new DataNodeReportRequest();
         keyspace.Tell(inspection, ActorRefs.NoSender);
         return inspection.Report.WaitAsync(AskTimeout);
     }

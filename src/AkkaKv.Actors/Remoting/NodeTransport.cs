@@ -76,7 +76,7 @@ public sealed class NodeTransport : Transport
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
         // The subscriber is a callback and not an actor, because the association event must be handled before Akka.Remote writes on the new connection.
-        System.EventStream.Subscribe(new ReplyRef(System, associated => OnAssociated((AssociatedEvent)associated)), typeof(AssociatedEvent));
+        System.EventStream.Subscribe(new CallbackActorRef(System, associated => OnAssociated((AssociatedEvent)associated)), typeof(AssociatedEvent));
         var host = Config.GetString("hostname");
         var announced = (Host: Config.GetString("public-hostname", ""), Port: Config.GetInt("public-port"));
         _acceptors = TcpAcceptors.Open(host, Config.GetInt("port"), ListenBacklog, socket => _ = WelcomeAsync(socket, (IPEndPoint)socket.RemoteEndPoint!));
@@ -133,7 +133,7 @@ public sealed class NodeTransport : Transport
     }
 
     /// <summary>Whether a connection failure is of a kind that unknown peers, the network or other versions can cause.</summary>
-    private static bool IsExpected(Exception e) => e is NodeRefusedException or InvalidDataException or ObjectDisposedException || Connector.IsFailure(e);
+    private static bool IsExpected(Exception e) => e is NodeRefusedException or InvalidDataException or ObjectDisposedException || TcpConnector.IsFailure(e);
 
     private string Explain(Exception e) => e switch
     {
@@ -160,7 +160,7 @@ public sealed class NodeTransport : Transport
 
     private async Task<Stream> CallAsync(Address remote, string secret, CancellationToken cancellation)
     {
-        Stream stream = new NetworkStream(await Connector.ConnectAsync(remote.Host, remote.Port!.Value, cancellation).ConfigureAwait(false), ownsSocket: true);
+        Stream stream = new NetworkStream(await TcpConnector.ConnectAsync(remote.Host, remote.Port!.Value, cancellation).ConfigureAwait(false), ownsSocket: true);
         try
         {
             if (_tls is not null)

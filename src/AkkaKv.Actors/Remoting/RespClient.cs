@@ -32,7 +32,7 @@ public sealed class RespClient : IDisposable
     {
         try
         {
-            Task<SystemSocket> connecting = Connector.ConnectAsync(address.Host, address.Port, tls);
+            Task<SystemSocket> connecting = TcpConnector.ConnectAsync(address.Host, address.Port, tls);
             return new RespClient(await connecting.WaitAsync(cancel).ConfigureAwait(false));
         }
         catch (AuthenticationException e)

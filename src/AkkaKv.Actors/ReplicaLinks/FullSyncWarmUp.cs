@@ -60,7 +60,7 @@ internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
     {
         var host = new ReplayHost(_machine.Clock);
         var engine = _engine = new CommandEngine(_store, new ServerSettings(), host, host, host, randomSeed: 1);
-        var turn = new KeyspaceTurn(engine, new CommitGate(_machine.Clock, quorum: null), fence: null, _machine);
+        var turn = new KeyspaceWorkContext(engine, new CommitGate(_machine.Clock, quorum: null), fence: null, _machine);
         turn.Begin();
         FillStore(turn);
         var context = new ReplicationContext(() => engine, new ReplicationActors(Context), _machine, NoLogger.Instance.AsLog());
@@ -79,7 +79,7 @@ internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
     }
 
     /// <summary>Runs the work that the replica's actor has posted to run on the keyspace thread.</summary>
-    private void OnWork(IKeyspaceWork work, KeyspaceTurn turn, AttachedReplicas replicas)
+    private void OnWork(IKeyspaceWork work, KeyspaceWorkContext turn, AttachedReplicas replicas)
     {
         turn.Begin();
         work.Execute(turn);
@@ -91,9 +91,9 @@ internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
         }
     }
 
-    private static ClientSession Connect(KeyspaceTurn turn) => turn.Engine.Connect(new NullReplicaConnection(), "", "", turn.NowMs);
+    private static ClientSession Connect(KeyspaceWorkContext turn) => turn.Engine.Connect(new NullReplicaConnection(), "", "", turn.NowMs);
 
-    private static void FillStore(KeyspaceTurn turn)
+    private static void FillStore(KeyspaceWorkContext turn)
     {
         var (requests, batch) = (Data.ToArray(), new RequestBatch());
         new RequestParser().Parse(requests, 0, requests.Length, batch, out _);

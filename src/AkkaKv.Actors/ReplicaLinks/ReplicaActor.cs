@@ -2,12 +2,12 @@ using AkkaKv.Node.ReplicaLinks;
 
 namespace AkkaKv.Actors.ReplicaLinks;
 
-/// <summary><c>/user/keyspace/replica-ADDRESS</c>: runs the <see cref="ReplicaFeeder"/> of one attached replica.</summary>
+/// <summary><c>/user/keyspace/replica-ADDRESS</c>: runs the <see cref="ReplicationStreamSender"/> of one attached replica.</summary>
 internal sealed class ReplicaActor : ReplicationLinkActor
 {
-    private readonly ReplicaFeeder _feeder;
+    private readonly ReplicationStreamSender _feeder;
 
-    public ReplicaActor(Func<ILinkActor, ReplicaFeeder> createCore)
+    public ReplicaActor(Func<ILinkActor, ReplicationStreamSender> createCore)
     {
         _feeder = createCore(this);
         Receive<ReplicaMessage>(_feeder.Handle);

@@ -16,7 +16,7 @@ internal sealed class ReplicationActors(IActorContext parent) : IReplicationActo
         parent.ActorOf(Props.Create(() => new UpstreamActor(createCore)).WithDispatcher(ActorSystemConfiguration.KeyspaceDispatcher), "upstream").AsMailbox();
 
     /// <inheritdoc/>
-    public IReplicaMailbox StartReplica(string name, Func<ILinkActor, ReplicaFeeder> createCore) =>
+    public IReplicaMailbox StartReplica(string name, Func<ILinkActor, ReplicationStreamSender> createCore) =>
         new ReplicaActorMailbox(parent, parent.ActorOf(Props.Create(() => new ReplicaActor(createCore)), name));
 
     private sealed class ReplicaActorMailbox(IActorContext parent, IActorRef actor) : IReplicaMailbox

@@ -9,23 +9,23 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.SentinelNode;
 
-/// <summary><c>/user/sentinel/NAME</c>: runs the <see cref="MasterMonitor"/> of one master through a <see cref="MonitorDriver"/>.</summary>
+/// <summary><c>/user/sentinel/NAME</c>: runs the <see cref="MasterMonitor"/> of one master through a <see cref="MasterMonitorDriver"/>.</summary>
 internal sealed class MonitorActor : HandlerActor, IWithTimers
 {
     private readonly MonitorLinks _links;
-    private readonly MonitorDriver _driver;
+    private readonly MasterMonitorDriver _driver;
 
     public MonitorActor(Func<MasterMonitor> create, TlsContext? tls, TrafficCounters traffic, Func<long> slotMap)
     {
         var machine = Context.GetMachine();
-        var turns = new ActorTurnScheduler(Self, Timers);
+        var turns = new ActorWorkScheduler(Self, Timers);
         var monitor = create();
         _links = new MonitorLinks(Self.AsMailbox(), machine.Network, tls, traffic);
-        _driver = new MonitorDriver(monitor, _links, Context.Parent.AsMailbox(Self), slotMap, turns, machine.Clock);
+        _driver = new MasterMonitorDriver(monitor, _links, Context.Parent.AsMailbox(Self), slotMap, turns, machine.Clock);
         Receive<LeaseMessageForwarded>(_driver.OnLeaseMessage);
         Receive<SentinelInput>(_driver.Step);
         Receive<PeerMessage>(message => _driver.Step(new PeerMessageArrived(message)));
-        Receive<ActorTurnScheduler.ScheduledActorWork>(turns.Run);
+        Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
         Receive<MonitorLinkReply>(reply => _driver.Step(MonitorLinks.Translate(reply)));
         Receive<MonitorLinkClosed>(OnLinkEnded);
         Receive<MonitorConnectResult>(ended => Array.ForEach(_links.OnConnectEnded(ended), _driver.Step));
@@ -55,7 +55,7 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
         Akka.Actor.Props.Create(() => new MonitorActor(create, tls, traffic, slotMap));
 
     /// <inheritdoc/>
-    protected override void PreStart() => _driver.Step(TimePassed.Instance);
+    protected override void PreStart() => _driver.Step(MonitorTimerElapsed.Instance);
 
     /// <inheritdoc/>
     protected override void PostStop() => _links.CloseAll();

@@ -47,7 +47,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     public SentinelActor(NodeSettings settings, TlsContext tls, TrafficCounters traffic, Action shutdown)
     {
         var machine = Context.GetMachine();
-        var turns = new ActorTurnScheduler(Self, Timers);
+        var turns = new ActorWorkScheduler(Self, Timers);
         var ownNode = Context.ActorSelection("/user/node").AsMailbox(Self);
         _settings = settings;
         _journal = SentinelStateJournal.Open(settings, machine, _log);
@@ -66,7 +66,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         var scripts = new SentinelScripts(Self, turns, OnEvent, machine.Clock);
         var directory = new SentinelGlobalState(_profile, _masters, _journal, scripts, _shards, machine);
         var statistics = new SentinelStatistics(_profile, directory, scripts, _events, traffic, machine);
-        var users = new PortAccessControl(SentinelPortTable.Value, settings.Sentinel.Password.Current, settings.Sentinel.UserLines,
+        var users = new PortAccessControl(SentinelPortCommandTable.Value, settings.Sentinel.Password.Current, settings.Sentinel.UserLines,
             machine.Random)
         { RedisVersion = _profile.RedisVersion, Zone = _profile.Zone };
         _passwordFiles = new SentinelPasswordFiles(_profile, _masters, _journal, turns, _log);
@@ -76,7 +76,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         _port = new SentinelPort(settings.Sentinel, _clients, Self.AsMailbox(), tls, traffic, machine.Network);
         var reports = new NodeReportRouter(_masters, _peers, _shards, ownNode);
 
-        Receive<ActorTurnScheduler.ScheduledActorWork>(turns.Run);
+        Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
         ReceiveFromNodes(reports, new SentinelLeases(_profile, _masters, _shards is not null, machine.Clock));
         ReceiveFromMonitors(reports, scripts);
         ReceiveFromClients();

@@ -13,7 +13,7 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <param name="turns">The sentinel's timers.</param>
 /// <param name="publish">Logs and publishes a sentinel event.</param>
 /// <param name="clock">The clock for the scripts' timeouts and retries.</param>
-internal sealed class SentinelScripts(IActorRef self, ITurnScheduler turns, Action<PublishEvent> publish, IClock clock) : IScriptRunner
+internal sealed class SentinelScripts(IActorRef self, IActorWorkScheduler turns, Action<PublishEvent> publish, IClock clock) : IScriptRunner
 {
     private readonly ScriptQueue _queue = new();
     private readonly List<ScriptEffect> _outbox = [];

@@ -175,7 +175,7 @@ internal sealed class ArchiveVerifier
     private async Task CheckLogAsync(ArchiveReader reader, StoredChain chain)
     {
         var (folder, known, offset) = (ArchiveNames.FolderOf(chain.Id), _problems.Count, chain.BaseOffset);
-        var commands = new CommandBuffer();
+        var commands = new ReplicationCommandAssembler();
         var ahead = new Queue<(LogSegment Segment, Task<ArraySegment<byte>> Bytes)>();
         await foreach (var segment in _pages.WalkAsync(folder, ManifestListTypes.Segments, chain.Log, _stop))
         {
@@ -221,16 +221,16 @@ internal sealed class ArchiveVerifier
         }
     }
 
-    private static string? FindProblem(CommandBuffer commands, ReadOnlySpan<byte> bytes)
+    private static string? FindProblem(ReplicationCommandAssembler commands, ReadOnlySpan<byte> bytes)
     {
         try
         {
             var batch = commands.Parse(bytes);
             for (var i = 0; i < batch.Count; i++)
             {
-                if (!StreamCommand.IsSlotFlush(batch[i]))
+                if (!ReplicationCommandClassifier.IsSlotFlush(batch[i]))
                 {
-                    StreamCommand.RowOf(batch[i]);
+                    ReplicationCommandClassifier.RowOf(batch[i]);
                 }
             }
 

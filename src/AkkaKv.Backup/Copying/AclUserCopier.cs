@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>Applies changes of the source's ACL users to the target. Users that have only ever existed on the target are left alone.</summary>
-internal sealed class AclUserCopier(JobEventLoop loop, ITarget target)
+internal sealed class AclUserCopier(JobEventLoop loop, IReplayTarget target)
 {
     private readonly HashSet<string> _warnings = [];
 

@@ -3,7 +3,7 @@ using AkkaKv.Backup.Targets;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>Copies a live cluster: a recorder continuously backs the source up into a <see cref="WorkArchive"/>, and a <see cref="CopySession"/> replays that archive's restore points into the target.</summary>
+/// <summary>Copies a live cluster: a recorder continuously backs the source up into a <see cref="CopyStagingArchive"/>, and a <see cref="CopySession"/> replays that archive's restore points into the target.</summary>
 internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, ServerConnectionOptions to, CopyOptions options, JobProgress progress)
 {
     /// <summary>How long a stop waits for the current step. Docker kills a process ten seconds after its signal.</summary>
@@ -14,8 +14,8 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
     private const long PromotionPatienceMs = 30_000;
     private const long RetryDelayMs = 1_000;
 
-    private readonly CopyEndpoint _source = new(loop, from, progress);
-    private readonly CopyEndpoint _target = new(loop, to, progress);
+    private readonly CopyClusterReader _source = new(loop, from, progress);
+    private readonly CopyClusterReader _target = new(loop, to, progress);
     private long _cutoverAtMs = long.MaxValue;
     private SourcePause? _pause;
 
@@ -135,7 +135,7 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
                     await directory.DeleteArchiveAsync();
                 }
 
-                await using var work = await WorkArchive.OpenAsync(loop, directory, stop);
+                await using var work = await CopyStagingArchive.OpenAsync(loop, directory, stop);
                 standby.Attach(work.Reader, suspendedAt is null ? null : await work.FindAsync(suspendedAt, stop));
                 work.Record(_source);
                 (var report, _pause) = await new CopySession(loop, _source, _target, work, standby, options, progress)

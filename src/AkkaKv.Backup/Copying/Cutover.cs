@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>The steps of a cutover that need a paused source. After a transient failure the cutover may be tried again.</summary>
-internal sealed class Cutover(JobEventLoop loop, WorkArchive work, StandbyTarget standby, SourcePause pause, JobProgress progress)
+internal sealed class Cutover(JobEventLoop loop, CopyStagingArchive work, StandbyTarget standby, SourcePause pause, JobProgress progress)
 {
     private const long PointWaitMaxMs = 5_000;
 
@@ -14,7 +14,7 @@ internal sealed class Cutover(JobEventLoop loop, WorkArchive work, StandbyTarget
     private const int IdleLogBytesMax = 1 << 20;
 
     /// <summary>Applies the last writes to the target, and returns digests of source and target that are still current on return.</summary>
-    public async Task<(SlotDigests Source, SlotDigests Target)> CompareAsync(CopyEndpoint source, CopyEndpoint target, CancellationToken abort)
+    public async Task<(SlotDigests Source, SlotDigests Target)> CompareAsync(CopyClusterReader source, CopyClusterReader target, CancellationToken abort)
     {
         var last = await TakePointAsync();
         foreach (var shard in last.Shards)

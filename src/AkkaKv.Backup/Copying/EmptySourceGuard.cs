@@ -6,7 +6,7 @@ using AkkaKv.Platform;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>Keeps a source that has lost its data from emptying the target, which may hold the last copy. Redis has no cluster id, and every restart begins a new replication history, so a loss is detected by the number of keys. That number need not be zero, because clients write again at once.</summary>
-internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive, StandbyTarget standby, CopyEndpoint source, CopyEndpoint target)
+internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive, StandbyTarget standby, CopyClusterReader source, CopyClusterReader target)
 {
     private const int ShrinkFactorMax = 10;
 
@@ -72,8 +72,8 @@ internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive
 
     private async Task ReadBaseAsync(string chainId, SlotDigests digests, CancellationToken stop)
     {
-        using var sink = new DigestSink(digests, SlotSet.All, expiredAtMs: 0);
-        var reader = new RdbReader(sink, DigestSink.Limits);
+        using var sink = new SnapshotDigestSink(digests, SlotSet.All, expiredAtMs: 0);
+        var reader = new RdbReader(sink, SnapshotDigestSink.Limits);
         try
         {
             await foreach (var piece in archive.ReadBaseAsync(chainId, stop))

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>Marks the target as incomplete before any slots are cleared, so that a later promotion of the target can detect an interrupted rebuild.</summary>
-internal sealed class IncompleteMarkingTarget(ClusterTarget target, JobProgress progress) : ITarget
+internal sealed class IncompleteMarkingTarget(ClusterTarget target, JobProgress progress) : IReplayTarget
 {
     /// <summary>How many times slots were cleared on the target.</summary>
     public long Clears { get; private set; }
@@ -20,7 +20,7 @@ internal sealed class IncompleteMarkingTarget(ClusterTarget target, JobProgress 
 
     public Task BroadcastAsync(OwnedArguments command, CancellationToken stop) => target.BroadcastAsync(command, stop);
 
-    public Task SetIndexesAsync(IndexSet indexes, CancellationToken stop) => target.SetIndexesAsync(indexes, stop);
+    public Task SetIndexesAsync(IndexDefinitionSet indexes, CancellationToken stop) => target.SetIndexesAsync(indexes, stop);
 
     public Task<SlotSet> CommitAsync(CancellationToken stop) => target.CommitAsync(stop);
 

@@ -7,7 +7,7 @@ namespace AkkaKv.Backup.Copying;
 /// <param name="loop">The job's event loop.</param>
 /// <param name="source">The source cluster of the copy.</param>
 /// <param name="readActivity">Returns a counter that changes while the cutover attempt makes progress.</param>
-internal sealed class SourcePause(JobEventLoop loop, CopyEndpoint source, Func<long> readActivity) : IDisposable
+internal sealed class SourcePause(JobEventLoop loop, CopyClusterReader source, Func<long> readActivity) : IDisposable
 {
     public const long StallMaxMs = 15_000;
 

@@ -20,7 +20,7 @@ internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, str
     private readonly AclUserCopier _users = new(loop, target);
     private IReadOnlyList<string> _sentUsers = [];
     private TargetState? _state;
-    private Replayer? _replayer;
+    private RestorePointReplayer? _replayer;
     private long _completedClears = -1;
 
     /// <summary>The restore point that the target holds; null while the target is between points or in an unknown state.</summary>
@@ -74,7 +74,7 @@ internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, str
     /// <summary>Sets the archive from which all further restore points are read.</summary>
     public void Attach(IArchiveReader archive, RestorePoint? applied)
     {
-        (_replayer, Applied) = (new Replayer(loop, archive, _marking, progress), applied);
+        (_replayer, Applied) = (new RestorePointReplayer(loop, archive, _marking, progress), applied);
         if (applied is not null)
         {
             (_sentUsers, progress.CompleteUntilMs) = (applied.Users, applied.TimeMs);
@@ -118,7 +118,7 @@ internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, str
 
     /// <summary>Records the applied restore point, if any, on the target, so that the copy's next run can continue from it.</summary>
     public Task SuspendAsync(CancellationToken stop) =>
-        HasBegun && Applied is { } point ? target.SuspendAsync(WorkArchive.NameOf(point), stop) : Task.CompletedTask;
+        HasBegun && Applied is { } point ? target.SuspendAsync(CopyStagingArchive.NameOf(point), stop) : Task.CompletedTask;
 
     /// <summary>Releases the copy's target for normal use. After a transient failure the target is still a standby.</summary>
     public async Task FinishAsync(CancellationToken stop)
@@ -139,7 +139,7 @@ internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, str
     {
         // Check the target again, because reading the source may have taken a long time.
         var suspendedAt = await AdmitAsync(stop);
-        if (Applied is not null && suspendedAt != WorkArchive.NameOf(Applied))
+        if (Applied is not null && suspendedAt != CopyStagingArchive.NameOf(Applied))
         {
             Applied = null;
         }

@@ -21,11 +21,11 @@ internal static class BackupJob
         CancellationToken stop)
     {
         var finder = new ClusterFinder(loop, access);
-        var layout = await ClusterLayoutMonitor.FindFirstAsync(loop, finder, access, Recorder.PatienceMs, stop);
+        var layout = await ClusterLayoutMonitor.FindFirstAsync(loop, finder, access, ClusterBackupRecorder.PatienceMs, stop);
         var writer = await ArchiveWriter.OpenAsync(loop, store, archiveOptions with { IsContinuous = false, ClusterId = layout.ClusterId }, stop);
         try
         {
-            var point = await new Recorder(loop, finder, access, writer, recorderOptions, progress).RecordOnceAsync(stop);
+            var point = await new ClusterBackupRecorder(loop, finder, access, writer, recorderOptions, progress).RecordOnceAsync(stop);
             progress.TotalBytes = progress.DoneBytes;
             await writer.FlushAsync(stop);
             progress.CompleteUntilMs = point.TimeMs;
@@ -55,7 +55,7 @@ internal static class BackupJob
         };
         try
         {
-            var following = new Recorder(loop, finder, access, writer, options, progress).FollowAsync(stop);
+            var following = new ClusterBackupRecorder(loop, finder, access, writer, options, progress).FollowAsync(stop);
             while (!following.IsCompleted)
             {
                 progress.CompleteUntilMs = writer.LastStored?.TimeMs;

@@ -4,8 +4,8 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>One connection of a <see cref="ChainRecorder"/>: sends PSYNC, stores a snapshot if the master sends one, and reads the replication stream until the link breaks.</summary>
-internal sealed class ChainReplicationSession(RecordingRun run, ChainRecorder feed, HostPort master, CancellationToken stop) : IDisposable
+/// <summary>One connection of a <see cref="BackupChainRecorder"/>: sends PSYNC, stores a snapshot if the master sends one, and reads the replication stream until the link breaks.</summary>
+internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupChainRecorder feed, HostPort master, CancellationToken stop) : IDisposable
 {
     private const long StreamStallMaxMs = 10_000;
     private const long StoreStallMaxMs = 30_000;
@@ -181,7 +181,7 @@ internal sealed class ChainReplicationSession(RecordingRun run, ChainRecorder fe
         }
     }
 
-    private async Task AppendAsync(UnarchivedStreamBuffer stream, ChainLog log, CancellationToken dropped)
+    private async Task AppendAsync(UnarchivedStreamBuffer stream, BackupChainLogState log, CancellationToken dropped)
     {
         while (true)
         {

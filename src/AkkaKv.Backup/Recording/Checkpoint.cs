@@ -34,5 +34,5 @@ internal sealed class Checkpoint(HostPort master, string replicationId, long off
     public IReadOnlyList<string> Users { get; set; } = [];
 
     /// <summary>The chains whose logs have reached this checkpoint's offset in the same replication history.</summary>
-    public List<ChainLog> ReachedBy { get; } = [];
+    public List<BackupChainLogState> ReachedBy { get; } = [];
 }

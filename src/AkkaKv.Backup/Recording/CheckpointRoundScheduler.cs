@@ -1,7 +1,7 @@
 namespace AkkaKv.Backup.Recording;
 
 /// <summary>Decides when a checkpoint round starts, whether it may become a restore point, and whether the masters hold back their replies for it.</summary>
-internal sealed class CheckpointRoundScheduler(RecordingRun run, ClusterLayoutMonitor cluster, RestorePointQueue points)
+internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, ClusterLayoutMonitor cluster, RestorePointQueue points)
 {
     /// <summary>Masters hold back replies for a checkpoint at intervals of this many times the length of the pause, so that clients wait for 2% of the time at most.</summary>
     public const int HoldSpacing = 50;

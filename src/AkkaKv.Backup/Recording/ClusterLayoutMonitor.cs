@@ -3,7 +3,7 @@ using AkkaKv.Backup.Servers;
 namespace AkkaKv.Backup.Recording;
 
 /// <summary>Keeps the cluster's layout up to date in the background, so that a slow lookup delays no checkpoint.</summary>
-internal sealed class ClusterLayoutMonitor(RecordingRun run, ClusterFinder finder, ClusterLayout first)
+internal sealed class ClusterLayoutMonitor(BackupRecorderContext run, ClusterFinder finder, ClusterLayout first)
 {
     private const string Topic = "Finding the masters";
     private const long IntervalMs = 3_000;

@@ -37,7 +37,7 @@ internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection con
     public async Task SynchronizeAsync(StreamPosition? from, CancellationToken stop)
     {
         var memory = await connection.CallAsync(["INFO", "memory"], stop);
-        if (long.TryParse(MasterProbe.FindField(memory.Text, "used_memory_dataset"), CultureInfo.InvariantCulture, out var bytes))
+        if (long.TryParse(MasterCheckpointClient.FindField(memory.Text, "used_memory_dataset"), CultureInfo.InvariantCulture, out var bytes))
         {
             EstimatedBytes = bytes;
         }
@@ -79,8 +79,8 @@ internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection con
     {
         var payload = await ReadLineAsync(stop) switch
         {
-            ['$', 'E', 'O', 'F', ':', .. { Length: SnapshotPayload.MarkLength } mark] => SnapshotPayload.UntilMark(Encoding.Latin1.GetBytes(mark)),
-            ['$', .. var text] when TryParse(text, out var length) => SnapshotPayload.OfLength(length),
+            ['$', 'E', 'O', 'F', ':', .. { Length: SnapshotEndDetector.MarkLength } mark] => SnapshotEndDetector.UntilMark(Encoding.Latin1.GetBytes(mark)),
+            ['$', .. var text] when TryParse(text, out var length) => SnapshotEndDetector.OfLength(length),
             var line => throw new BackupException(BackupFailureKind.Unreachable, $"{connection.Address} has given up its snapshot: {line}"),
         };
         while (!payload.IsComplete)

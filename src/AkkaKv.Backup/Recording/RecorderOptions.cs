@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>How a <see cref="Recorder"/> takes restore points and snapshots.</summary>
+/// <summary>How a <see cref="ClusterBackupRecorder"/> takes restore points and snapshots.</summary>
 internal sealed record RecorderOptions
 {
     /// <summary>How long masters may hold back replies, so that a restore point captures all shards at the same moment; 0: never.</summary>

@@ -3,7 +3,7 @@ using AkkaKv.Backup.Archives;
 namespace AkkaKv.Backup.Recording;
 
 /// <summary>Turns each set of checkpoints from all masters into a restore point, in order, as soon as the logs have reached those checkpoints.</summary>
-internal sealed class RestorePointQueue(RecordingRun run, ClusterLayoutMonitor cluster)
+internal sealed class RestorePointQueue(BackupRecorderContext run, ClusterLayoutMonitor cluster)
 {
     private const string OrderTopic = "Order across shards";
     private const int LapsedHoldsMin = 3;

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Recording;
 
 /// <summary>Takes one shard's checkpoints, and passes them to the shard's current backup chain (a snapshot and its log) and to any chain that is about to replace it.</summary>
-internal sealed class ShardRecorder(RecordingRun run, ClusterLayoutMonitor cluster, string name, CancellationToken stop) : IDisposable
+internal sealed class ShardRecorder(BackupRecorderContext run, ClusterLayoutMonitor cluster, string name, CancellationToken stop) : IDisposable
 {
     private const long RetryMs = 200;
     private const long ReplacementLagMaxMs = 500;
@@ -12,14 +12,14 @@ internal sealed class ShardRecorder(RecordingRun run, ClusterLayoutMonitor clust
     private readonly CancellationTokenSource _closed = CancellationTokenSource.CreateLinkedTokenSource(stop);
     private readonly string _topic = $"Master of {name}";
     private IReadOnlyList<string> _users = [];
-    private MasterProbe? _probe;
-    private ChainRecorder? _replacement;
+    private MasterCheckpointClient? _probe;
+    private BackupChainRecorder? _replacement;
     private long _retryAt = long.MinValue;
     private bool _isBusy;
 
     public string Name => name;
 
-    public ChainRecorder Feed { get; private set; } = new(run, name, stop);
+    public BackupChainRecorder Feed { get; private set; } = new(run, name, stop);
 
     /// <summary>The last checkpoint; null after a failure.</summary>
     public Checkpoint? Last { get; private set; }
@@ -66,7 +66,7 @@ internal sealed class ShardRecorder(RecordingRun run, ClusterLayoutMonitor clust
     }
 
     /// <summary>Takes a new base snapshot over a second link. Restore points refer to the old chain until the new chain has caught up.</summary>
-    public void BeginRebase() => _replacement = new ChainRecorder(run, name, stop);
+    public void BeginRebase() => _replacement = new BackupChainRecorder(run, name, stop);
 
     /// <summary>Ends the shard's chains after it has left the cluster.</summary>
     public void EndChains()
@@ -84,7 +84,7 @@ internal sealed class ShardRecorder(RecordingRun run, ClusterLayoutMonitor clust
         _replacement?.Dispose();
     }
 
-    private async Task<Checkpoint?> AskAsync(MasterProbe probe, CheckpointRound round, CheckpointBarrier? hold, CancellationToken closed)
+    private async Task<Checkpoint?> AskAsync(MasterCheckpointClient probe, CheckpointRound round, CheckpointBarrier? hold, CancellationToken closed)
     {
         try
         {
@@ -140,7 +140,7 @@ internal sealed class ShardRecorder(RecordingRun run, ClusterLayoutMonitor clust
         _isBusy = true;
         try
         {
-            _probe = new MasterProbe(run, await ServerConnection.OpenAsync(run.Loop, run.Access, master, closed), cluster);
+            _probe = new MasterCheckpointClient(run, await ServerConnection.OpenAsync(run.Loop, run.Access, master, closed), cluster);
         }
         catch (BackupException e) when (run.MayRetry(e))
         {

@@ -10,7 +10,7 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
     /// <summary>The most stream bytes appended in one step, which keeps each step of the event loop short.</summary>
     private const int StepBytes = 256 << 10;
 
-    private readonly StreamScanner _scanner = new(start.Offset, start.Database);
+    private readonly ReplicationStreamScanner _scanner = new(start.Offset, start.Database);
     private readonly Queue<Checkpoint> _checkpoints = new();
     private byte[] _buffer = [];
     private int _head;
@@ -55,7 +55,7 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
     /// <summary>
     /// Appends part of the stream towards the next checkpoint, and returns the checkpoint if it was reached. Requires <see cref="CanAppend"/>.
     /// </summary>
-    public Checkpoint? Append(ChainLog log, IArchiveWriter writer)
+    public Checkpoint? Append(BackupChainLogState log, IArchiveWriter writer)
     {
         var next = _checkpoints.Peek();
         var committed = Math.Max(0, next.Offset - _scanner.Offset);

@@ -13,13 +13,13 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
     private const int WholeValueBytesMax = 256 * 1024;
     private const int StepsPerSlice = 16;
 
-    private readonly KeyWriter _writer;
+    private readonly SelectedKeyWriter _writer;
     private readonly OutputBuffer _output = new();
     private readonly KeyCommandWriter _commands;
-    private readonly CommandBuffer _parsed = new();
+    private readonly ReplicationCommandAssembler _parsed = new();
     private readonly Queue<(int Database, Store Store)> _largeValues = [];
 
-    public BaseSnapshotReplay(JobEventLoop loop, KeyWriter writer)
+    public BaseSnapshotReplay(JobEventLoop loop, SelectedKeyWriter writer)
         : base(loop) => (_writer, _commands) = (writer, new KeyCommandWriter(_output));
 
     /// <summary>Keys that expire before this Unix time are left out. By default no key is left out, because the log may extend its expiry.</summary>
@@ -28,11 +28,11 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
     public long ExpiredKeys { get; private set; }
 
     /// <summary>Replays the RDB, and returns the stream state at which the log after it begins.</summary>
-    public async Task<StreamState> RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> pieces, JobProgress progress, CancellationToken stop)
+    public async Task<ReplayStreamState> RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> pieces, JobProgress progress, CancellationToken stop)
     {
-        var (libraries, indexes) = (FunctionLibrarySet.Empty, IndexSet.Empty);
-        await SlicedParserFeed.ReadAsync(name, pieces, TakeAsync, End, stop);
-        return new StreamState(StreamDatabase, libraries, indexes);
+        var (libraries, indexes) = (FunctionLibrarySet.Empty, IndexDefinitionSet.Empty);
+        await ChunkedParserInput.ReadAsync(name, pieces, TakeAsync, End, stop);
+        return new ReplayStreamState(StreamDatabase, libraries, indexes);
 
         async ValueTask TakeAsync(ReadOnlyMemory<byte> slice)
         {
@@ -59,7 +59,7 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
         void End()
         {
             Complete();
-            (libraries, indexes) = (libraries.With(Libraries), IndexSet.Of(Indexes));
+            (libraries, indexes) = (libraries.With(Libraries), IndexDefinitionSet.Of(Indexes));
         }
     }
 
@@ -159,7 +159,7 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
             var batch = _parsed.Parse(run.Span);
             for (var i = 0; i < batch.Count; i++)
             {
-                _writer.Write(database, StreamCommand.RowOf(batch[i]), batch[i]);
+                _writer.Write(database, ReplicationCommandClassifier.RowOf(batch[i]), batch[i]);
             }
         }
 

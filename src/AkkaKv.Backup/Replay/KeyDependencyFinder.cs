@@ -7,14 +7,14 @@ namespace AkkaKv.Backup.Replay;
 /// <summary>Searches a log for the keys from which the keys of a <see cref="KeySelection"/> are derived, as by RENAME. It keeps the key names of all such commands in memory, so it runs only when a replay lacks such a key.</summary>
 internal sealed class KeyDependencyFinder(KeySelection selection)
 {
-    private readonly CommandBuffer _buffer = new();
+    private readonly ReplicationCommandAssembler _buffer = new();
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
 
     /// <summary>For each key that the selection does not need so far, the keys from which it derives.</summary>
     private readonly Dictionary<byte[], HashSet<byte[]>> _inputsOf = new(ByteKeyComparer.Instance);
 
     public Task RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> log, CancellationToken stop) =>
-        SlicedParserFeed.ReadAsync(name, log, Take, AddIndirectInputs, stop);
+        ChunkedParserInput.ReadAsync(name, log, Take, AddIndirectInputs, stop);
 
     private ValueTask Take(ReadOnlyMemory<byte> slice)
     {
@@ -29,15 +29,15 @@ internal sealed class KeyDependencyFinder(KeySelection selection)
 
     private void Note(in Arguments command)
     {
-        if (CommandTable.Default.FindForCall(command) is not { OnlyKeyAt: 0 } row || !StreamCommand.WritesKeys(row) || StreamCommand.ArgumentsPerKey(row) > 0)
+        if (CommandTable.Default.FindForCall(command) is not { OnlyKeyAt: 0 } row || !ReplicationCommandClassifier.WritesKeys(row) || ReplicationCommandClassifier.ArgumentsPerKey(row) > 0)
         {
             return;
         }
 
-        StreamCommand.FindKeys(row, command, _keys);
+        ReplicationCommandClassifier.FindKeys(row, command, _keys);
         foreach (var (written, spec) in _keys)
         {
-            if (!StreamCommand.IsWritten(spec))
+            if (!ReplicationCommandClassifier.IsWritten(spec))
             {
                 continue;
             }

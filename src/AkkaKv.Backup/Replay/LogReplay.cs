@@ -5,16 +5,16 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Replay;
 
 /// <summary>Replays a replication stream from a known state.</summary>
-internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress progress)
+internal sealed class LogReplay(SelectedKeyWriter writer, ReplayStreamState start, JobProgress progress)
 {
-    private readonly CommandBuffer _buffer = new();
+    private readonly ReplicationCommandAssembler _buffer = new();
     private bool _isInTransaction;
     private bool _hasUnexpectedSwap;
 
     /// <summary>Slots to clear before the next write. Valkey flushes them one by one, and each clearing scans the target.</summary>
     private SlotSet _trimmed = SlotSet.None;
 
-    public StreamState State { get; private set; } = start;
+    public ReplayStreamState State { get; private set; } = start;
 
     /// <summary>Whether the selected keys must be rebuilt from the base snapshot. Nothing more is written then.</summary>
     public bool IsStuck => _hasUnexpectedSwap || writer.LacksInput;
@@ -24,7 +24,7 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
 
     public async Task RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> log, CancellationToken stop)
     {
-        await SlicedParserFeed.ReadAsync(name, log, slice => TakeAsync(slice, stop), Complete, stop);
+        await ChunkedParserInput.ReadAsync(name, log, slice => TakeAsync(slice, stop), Complete, stop);
         await ClearTrimmedAsync(stop);
     }
 
@@ -43,9 +43,9 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
         for (var i = 0; i < batch.Count && !IsStuck; i++)
         {
             var command = batch[i];
-            if (StreamCommand.IsSlotFlush(command))
+            if (ReplicationCommandClassifier.IsSlotFlush(command))
             {
-                Trim(StreamCommand.Ranges(command, 1));
+                Trim(ReplicationCommandClassifier.Ranges(command, 1));
                 continue;
             }
 
@@ -55,8 +55,8 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
                 continue;
             }
 
-            var row = StreamCommand.RowOf(command);
-            if (StreamCommand.WritesKeys(row))
+            var row = ReplicationCommandClassifier.RowOf(command);
+            if (ReplicationCommandClassifier.WritesKeys(row))
             {
                 if (!_trimmed.IsEmpty)
                 {
@@ -70,7 +70,7 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
                 HasFlushed = true;
                 if (row.Name == "flushall" || State.Database == 0)
                 {
-                    State = State with { Indexes = IndexSet.Empty };
+                    State = State with { Indexes = IndexDefinitionSet.Empty };
                 }
 
                 await ClearAsync(writer.Selection.Slots, row.Name == "flushdb" ? writer.Databases[State.Database] : null, stop);
@@ -92,7 +92,7 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
         switch ((row.Parent ?? row).Name)
         {
             case "select":
-                State = State with { Database = StreamCommand.Number(command[1]) };
+                State = State with { Database = ReplicationCommandClassifier.Number(command[1]) };
                 break;
             case "multi" or "exec":
                 _isInTransaction = row.Name == "multi";
@@ -101,19 +101,19 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
                 State = State with { Libraries = State.Libraries.After(row.Name, command) };
                 break;
             case "swapdb":
-                _hasUnexpectedSwap = !writer.Databases.TryPassSwap(StreamCommand.Number(command[1]), StreamCommand.Number(command[2]));
+                _hasUnexpectedSwap = !writer.Databases.TryPassSwap(ReplicationCommandClassifier.Number(command[1]), ReplicationCommandClassifier.Number(command[2]));
                 break;
             case "trimslots":
-                Trim(StreamCommand.Ranges(command, 3));
+                Trim(ReplicationCommandClassifier.Ranges(command, 3));
                 break;
             case "cluster" when row.Name == "flushslot":
-                Trim(new SlotSet([StreamCommand.Range(command[2], command[2])]));
+                Trim(new SlotSet([ReplicationCommandClassifier.Range(command[2], command[2])]));
                 break;
             case "cluster" when row.Name is "setslot" or "syncslots":
             case "ping" or "replconf" or "publish" or "spublish" or "config" or "acl" or "script":
                 break;
             default:
-                throw StreamCommand.Unsupported(command);
+                throw ReplicationCommandClassifier.Unsupported(command);
         }
     }
 

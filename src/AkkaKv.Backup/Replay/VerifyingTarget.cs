@@ -11,7 +11,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Replay;
 
 /// <summary>A stand-in for the real target that verifies a replay: it counts keys and writes, and refuses data that the real target could not hold.</summary>
-internal sealed class VerifyingTarget(JobEventLoop loop, int databases) : ITarget, IDisposable
+internal sealed class VerifyingTarget(JobEventLoop loop, int databases) : IReplayTarget, IDisposable
 {
     private readonly Store _scratch = new(1, loop.Machine.Random.NextUInt64());
 
@@ -57,10 +57,10 @@ internal sealed class VerifyingTarget(JobEventLoop loop, int databases) : ITarge
     {
         RequireDatabase(database);
         Counts = (Counts.Keys, Counts.Writes + 1);
-        var row = StreamCommand.RowOf(command);
-        if (StreamCommand.DatabaseArgument(row, command) is > 0 and var position)
+        var row = ReplicationCommandClassifier.RowOf(command);
+        if (ReplicationCommandClassifier.DatabaseArgument(row, command) is > 0 and var position)
         {
-            RequireDatabase(StreamCommand.Number(command[position]));
+            RequireDatabase(ReplicationCommandClassifier.Number(command[position]));
         }
 
         if (row.Name != "restore")
@@ -93,7 +93,7 @@ internal sealed class VerifyingTarget(JobEventLoop loop, int databases) : ITarge
 
     public Task BroadcastAsync(OwnedArguments command, CancellationToken stop) => Task.CompletedTask;
 
-    public Task SetIndexesAsync(IndexSet indexes, CancellationToken stop) => Task.CompletedTask;
+    public Task SetIndexesAsync(IndexDefinitionSet indexes, CancellationToken stop) => Task.CompletedTask;
 
     public Task<SlotSet> CommitAsync(CancellationToken stop) => Task.FromResult(SlotSet.None);
 

@@ -47,7 +47,7 @@ internal sealed class AclUserRestorer
     public string? Warning { get; private set; }
 
     /// <summary>Sends the users to the target. Safe to repeat.</summary>
-    public async Task ApplyAsync(ITarget target, CancellationToken stop)
+    public async Task ApplyAsync(IReplayTarget target, CancellationToken stop)
     {
         if (_commands.Count == 0)
         {

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Restoring;
 
 /// <summary>A target in which clearing removes only the keys that match a glob, and the replay's temporary keys.</summary>
-internal sealed class KeyPatternTarget(ClusterTarget target, byte[] glob) : ITarget
+internal sealed class KeyPatternTarget(ClusterTarget target, byte[] glob) : IReplayTarget
 {
     public bool IsFull => target.IsFull;
 
@@ -24,7 +24,7 @@ internal sealed class KeyPatternTarget(ClusterTarget target, byte[] glob) : ITar
 
     public Task BroadcastAsync(OwnedArguments command, CancellationToken stop) => target.BroadcastAsync(command, stop);
 
-    public Task SetIndexesAsync(IndexSet indexes, CancellationToken stop) => target.SetIndexesAsync(indexes, stop);
+    public Task SetIndexesAsync(IndexDefinitionSet indexes, CancellationToken stop) => target.SetIndexesAsync(indexes, stop);
 
     public Task<SlotSet> CommitAsync(CancellationToken stop) => target.CommitAsync(stop);
 }

@@ -11,7 +11,7 @@ namespace AkkaKv.Backup.Restoring;
 /// A file does not say which slots its server owned, so every key is restored. A move leaves only a part of a slot in the other shard's file. Therefore the
 /// file with the most keys of a slot is written last, and its values win.
 /// </remarks>
-internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> paths, ITarget target, RestoreOptions options, JobProgress progress)
+internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> paths, IReplayTarget target, RestoreOptions options, JobProgress progress)
     : IRestoreSource, IDisposable
 {
     private const int PieceBytes = 1024 * 1024;
@@ -21,7 +21,7 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
     private readonly List<(int File, SlotSet Slots)> _passes = [];
     private readonly long _nowMs = loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds();
     private FunctionLibrarySet _libraries = FunctionLibrarySet.Empty;
-    private IndexSet _indexes = IndexSet.Empty;
+    private IndexDefinitionSet _indexes = IndexDefinitionSet.Empty;
 
     public IReadOnlyList<string> Users => [];
 
@@ -37,7 +37,7 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
 
         progress.Begin("verifying", bytes);
         var counts = paths.Select(_ => new long[KeySlot.Count]).ToArray();
-        var ofEmptyFiles = IndexSet.Empty;
+        var ofEmptyFiles = IndexDefinitionSet.Empty;
         for (var file = 0; file < paths.Count; file++)
         {
             using var check = new VerifyingTarget(loop, databases) { KeysBySlot = paths.Count > 1 ? counts[file] : null };
@@ -121,8 +121,8 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
         return new SlotSet(lost.SelectMany(ranges => ranges));
     }
 
-    private BaseSnapshotReplay CreateReplay(ITarget into, SlotSet slots) =>
-        new(loop, new KeyWriter(into, new KeySelection(slots, options.Match), new DatabaseMap([]))) { DropsExpiredAtMs = _nowMs };
+    private BaseSnapshotReplay CreateReplay(IReplayTarget into, SlotSet slots) =>
+        new(loop, new SelectedKeyWriter(into, new KeySelection(slots, options.Match), new SwapDbMap([]))) { DropsExpiredAtMs = _nowMs };
 
     private async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(int file)
     {

@@ -25,7 +25,7 @@ internal static class RestoreJob
         while (true)
         {
             using var cluster = await OpenAsync(loop, access, options with { Description = $"{options.Description}{TimeLabel}{point.TimeMs}" }, stop);
-            var replayer = new Replayer(loop, archive, Limit(cluster, options), progress) { Match = options.Match, KeepsOtherFunctions = !options.Replaces };
+            var replayer = new RestorePointReplayer(loop, archive, Limit(cluster, options), progress) { Match = options.Match, KeepsOtherFunctions = !options.Replaces };
             var source = new ArchiveSource(loop, archive, point, replayer, acceptsHalfRestored: options.AtMs is not null, progress);
             try
             {
@@ -75,7 +75,7 @@ internal static class RestoreJob
                 PatienceMs = options.PatienceMs,
             }, stop);
 
-    private static ITarget Limit(ClusterTarget cluster, RestoreOptions options) => options.Match is { } glob ? new KeyPatternTarget(cluster, glob) : cluster;
+    private static IReplayTarget Limit(ClusterTarget cluster, RestoreOptions options) => options.Match is { } glob ? new KeyPatternTarget(cluster, glob) : cluster;
 
     /// <summary>The prefix of the description in the restore's marker key, which says which keys an interrupted restore was replacing. The glob is quoted in pieces, because a long quote is truncated.</summary>
     private static string ScopeOf(RestoreOptions options) =>

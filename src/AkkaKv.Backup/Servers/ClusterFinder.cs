@@ -38,7 +38,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
                 _ = AskAsync(contact, round, stop);
             }
 
-            var views = round.Asked.Select(round.Views.GetValueOrDefault).OfType<NodeView>().ToList();
+            var views = round.Asked.Select(round.Views.GetValueOrDefault).OfType<NodeClusterReport>().ToList();
             if (Choose(views, isFinal: round.Pending.Count == 0, out var master) is { } layout && (_last is not null || IsServed(layout, views)))
             {
                 deadlineMs = Math.Min(deadlineMs, loop.NowMs + GraceMs);
@@ -78,7 +78,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
     /// The first layout fixes the cluster id, so it needs a master that serves. One without a lease may have lost its disk, or may have another cluster's
     /// directory.
     /// </summary>
-    private static bool IsServed(ClusterLayout layout, List<NodeView> views) =>
+    private static bool IsServed(ClusterLayout layout, List<NodeClusterReport> views) =>
         views.Exists(node => !node.LacksLease && layout.Masters.Any(master => master.Address == node.Address));
 
     private async Task AskAsync(KnownNode contact, LookupRound round, CancellationToken stop)
@@ -100,7 +100,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
         round.Changed.Notify();
     }
 
-    private bool IsOurs(NodeView node)
+    private bool IsOurs(NodeClusterReport node)
     {
         if (_clusterId.Length > 0 && node.ClusterId.Length > 0)
         {
@@ -121,7 +121,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
         return _last is null || node.IsSentinel || _single.Knows(node);
     }
 
-    private void Learn(NodeView view)
+    private void Learn(NodeClusterReport view)
     {
         // Since the last lookup, a new AkkaKv cluster may have got its id and a master that is unknown to us.
         var awaitsId = _clusterId.Length == 0 && _last is { HasCheckpoints: true, IsSharded: false };
@@ -162,7 +162,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
         contact.NamedAtMs = loop.NowMs;
     }
 
-    private ClusterLayout? Choose(List<NodeView> views, bool isFinal, out NodeView? master)
+    private ClusterLayout? Choose(List<NodeClusterReport> views, bool isFinal, out NodeClusterReport? master)
     {
         master = null;
         if (_last?.IsSharded ?? views.Exists(node => node.IsSharded || node.MapVersion > 0))
@@ -191,7 +191,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
         return new ClusterLayout([new ShardMaster(name, master.Address, SlotSet.All)], master.HasCheckpoints, IsSharded: false, master.ClusterId);
     }
 
-    private ClusterLayout Remember(ClusterLayout layout, NodeView? master, List<NodeView> views, CancellationToken stop)
+    private ClusterLayout Remember(ClusterLayout layout, NodeClusterReport? master, List<NodeClusterReport> views, CancellationToken stop)
     {
         _last = layout;
         foreach (var shard in layout.Masters)
@@ -232,7 +232,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
         }
     }
 
-    private BackupException Explain(LookupRound round, List<NodeView> views)
+    private BackupException Explain(LookupRound round, List<NodeClusterReport> views)
     {
         var failures = round.Asked.Where(contact => !contact.IsSentinel).Select(round.Failures.GetValueOrDefault).OfType<BackupException>().ToList();
 
@@ -279,7 +279,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
 
         public List<KnownNode> Pending { get; } = [];
 
-        public Dictionary<KnownNode, NodeView> Views { get; } = [];
+        public Dictionary<KnownNode, NodeClusterReport> Views { get; } = [];
 
         public Dictionary<KnownNode, BackupException> Failures { get; } = [];
     }

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Servers;
 
-/// <summary>Asks one server of any kind for its <see cref="NodeView"/>.</summary>
+/// <summary>Asks one server of any kind for its <see cref="NodeClusterReport"/>.</summary>
 internal sealed class NodeProbe(JobEventLoop loop, ServerConnectionOptions access, HostPort address)
 {
     private ServerConnectionOptions? _login;
@@ -20,7 +20,7 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerConnectionOptions acces
 
     /// <param name="masterName">The name of the master to ask a sentinel for; empty: all masters.</param>
     /// <param name="stop">Cancels the wait for the server's answer.</param>
-    public async Task<NodeView> AskAsync(string masterName, CancellationToken stop)
+    public async Task<NodeClusterReport> AskAsync(string masterName, CancellationToken stop)
     {
         BackupException? refusal = null;
         foreach (var login in ListLogins().DistinctBy(login => (login.User, login.Password, login.ReadPasswords)))
@@ -29,7 +29,7 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerConnectionOptions acces
             {
                 using var connection = await ServerConnection.OpenAsync(loop, login, address, stop);
                 var server = await connection.RequireAsync(["INFO", "server"], stop);
-                var view = new NodeView(address, new InfoLines(server.Text));
+                var view = new NodeClusterReport(address, new InfoLines(server.Text));
                 _login = view.IsSentinel ? login : access;
                 if (view.IsSentinel)
                 {
@@ -75,7 +75,7 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerConnectionOptions acces
     private static SlotSet ReadSlots(string text) =>
         SlotSet.TryParse(text, out var slots) ? slots : throw new BackupException(BackupFailureKind.Other, $"A server has listed invalid slots: {text}");
 
-    private static async Task<NodeView> AskAkkaKvAsync(ServerConnection connection, NodeView view, CancellationToken stop)
+    private static async Task<NodeClusterReport> AskAkkaKvAsync(ServerConnection connection, NodeClusterReport view, CancellationToken stop)
     {
         var reply = await connection.CallAsync(["CHECKPOINT", "NODES"], stop);
         if (reply.IsError && reply.Text.StartsWith("ERR unknown", StringComparison.Ordinal))
@@ -106,7 +106,7 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerConnectionOptions acces
     /// Parses CLUSTER NODES, whose lines are: id, address@bus, flags, master's id, ping, pong, epoch, link, slots. Redis names the TLS ports to a client that
     /// uses TLS.
     /// </summary>
-    private static NodeView ReadClusterNodes(NodeView view, string text)
+    private static NodeClusterReport ReadClusterNodes(NodeClusterReport view, string text)
     {
         var rows = text.Split('\n').Select(line => line.TrimEnd().Split(' ')).Where(row => row.Length >= 8 && !Has(row, "handshake")).ToList();
         var replicas = rows.ToLookup(row => row[3], row => row[0]);
@@ -145,7 +145,7 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerConnectionOptions acces
         yield return new ServerConnectionOptions { Address = address, Tls = access.Tls };
     }
 
-    private async Task<NodeView> AskDataNodeAsync(ServerConnection connection, NodeView view, CancellationToken stop)
+    private async Task<NodeClusterReport> AskDataNodeAsync(ServerConnection connection, NodeClusterReport view, CancellationToken stop)
     {
         if (view.Info["akkakv_version"].Length > 0)
         {

@@ -10,7 +10,7 @@ internal static class SentinelProbe
     private const long ListenMs = 10_000;
 
     /// <summary>Asks a sentinel for the named master, or for all masters if the name is empty, and adds the answer to the view.</summary>
-    public static async Task<NodeView> AskAsync(ServerConnection connection, NodeView view, string masterName, CancellationToken stop)
+    public static async Task<NodeClusterReport> AskAsync(ServerConnection connection, NodeClusterReport view, string masterName, CancellationToken stop)
     {
         var all = (await connection.RequireAsync(["SENTINEL", "MASTERS"], stop)).Items
             .Select(master => new ListedMaster(Field(master, "name"), AddressOf(master), (long)InfoLines.NumberOf(Field(master, "config-epoch")), SlotSet.All))

@@ -11,17 +11,17 @@ internal sealed class ShardMasterSelector
     /// <summary>
     /// Whether the node lists a master that was seen in our cluster. A node's own id is no evidence, because it may have been reset and joined another cluster.
     /// </summary>
-    public bool Knows(NodeView node) =>
+    public bool Knows(NodeClusterReport node) =>
         node.Masters.Where(master => !master.Slots.IsEmpty).Any(master => _names.ContainsKey(master.Name) || master.ReplicaIds.Any(_names.ContainsKey));
 
     /// <summary>Returns the masters, ordered by shard name; none while no node lists any slots.</summary>
-    public List<ShardMaster> Choose(IReadOnlyList<NodeView> nodes)
+    public List<ShardMaster> Choose(IReadOnlyList<NodeClusterReport> nodes)
     {
         var masters = nodes.Any(node => node.HasCheckpoints) ? MergeSlotMaps([.. nodes.Where(node => node.HasCheckpoints)]) : MergeNodeLists(nodes);
         return masters.TrueForAll(master => master.Slots.IsEmpty) ? [] : [.. masters.OrderBy(master => master.Shard, StringComparer.Ordinal)];
     }
 
-    private static List<ShardMaster> MergeSlotMaps(List<NodeView> nodes)
+    private static List<ShardMaster> MergeSlotMaps(List<NodeClusterReport> nodes)
     {
         var listed = nodes.SelectMany(node => node.Masters).ToLookup(master => master.Name);
         return
@@ -34,7 +34,7 @@ internal sealed class ShardMasterSelector
     }
 
     /// <summary>As in Redis Cluster, a node's own entry overrides what others say about it, and a slot goes to the claim with the highest epoch.</summary>
-    private List<ShardMaster> MergeNodeLists(IReadOnlyList<NodeView> nodes)
+    private List<ShardMaster> MergeNodeLists(IReadOnlyList<NodeClusterReport> nodes)
     {
         var answered = nodes.ToLookup(node => node.NodeId);
         var claims = nodes.SelectMany(node => node.Masters.Where(master => master.Name == node.NodeId || !answered.Contains(master.Name)))

@@ -13,14 +13,14 @@ internal sealed class SingleMasterSelector(HostPort given)
 
     /// <summary>Servers that were seen as masters at the same time as ours. They lack its later writes.</summary>
     private readonly HashSet<HostPort> _detached = [];
-    private NodeView? _last;
+    private NodeClusterReport? _last;
 
     /// <summary>Whether the node shares our master's replication history, or is a server process that was seen in our cluster.</summary>
-    public bool Knows(NodeView node) => SharesHistory(node) || _processes.Contains(node.RunId);
+    public bool Knows(NodeClusterReport node) => SharesHistory(node) || _processes.Contains(node.RunId);
 
     /// <param name="views">The servers' answers so far, without answers that have another cluster id.</param>
     /// <param name="isFinal">Whether no more servers will answer.</param>
-    public NodeView? Choose(IReadOnlyList<NodeView> views, bool isFinal)
+    public NodeClusterReport? Choose(IReadOnlyList<NodeClusterReport> views, bool isFinal)
     {
         var masters = views.Where(node => node is { IsMaster: true, IsSharded: false } && node.Info["write_lease"] != "lost").ToList();
         if (masters.Find(node => node.HoldsLease && IsOurs(node, views)) is { } leased)
@@ -48,7 +48,7 @@ internal sealed class SingleMasterSelector(HostPort given)
         return masters.Find(node => node.ReplicationId == history && (node.ClusterId.Length == 0 || _last.HasCheckpoints));
     }
 
-    public void Remember(NodeView master, IReadOnlyList<NodeView> views)
+    public void Remember(NodeClusterReport master, IReadOnlyList<NodeClusterReport> views)
     {
         _last = master;
         _detached.ExceptWith(views.Where(node => node.ReplicationId == master.ReplicationId).Select(node => node.Address));
@@ -59,18 +59,18 @@ internal sealed class SingleMasterSelector(HostPort given)
             views.Where(node => node is { IsDataNode: true, IsMaster: false } && master.Peers.Contains(node.Address)).Select(node => node.RunId));
     }
 
-    private static IEnumerable<NodeView> ListReplicas(NodeView master, IReadOnlyList<NodeView> views) =>
+    private static IEnumerable<NodeClusterReport> ListReplicas(NodeClusterReport master, IReadOnlyList<NodeClusterReport> views) =>
         views.Where(node => node is { IsDataNode: true, IsMaster: false } && node.ReplicationId == master.ReplicationId).DistinctBy(node => node.RunId);
 
     /// <summary>
     /// Whether an operator has detached this server from our master. A manual switchover begins in the same way, but then our master becomes its replica.
     /// </summary>
-    private bool IsDetached(NodeView master, IReadOnlyList<NodeView> views) =>
+    private bool IsDetached(NodeClusterReport master, IReadOnlyList<NodeClusterReport> views) =>
         master.ClusterId.Length == 0 && _detached.Contains(master.Address)
             && !views.Any(node => node.Address == _last?.Address && node.ReplicationId == master.ReplicationId);
 
-    private bool SharesHistory(NodeView node) => _histories.Contains(node.ReplicationId) || _histories.Contains(node.Info["master_replid2"]);
+    private bool SharesHistory(NodeClusterReport node) => _histories.Contains(node.ReplicationId) || _histories.Contains(node.Info["master_replid2"]);
 
-    private bool IsOurs(NodeView master, IReadOnlyList<NodeView> views) =>
+    private bool IsOurs(NodeClusterReport master, IReadOnlyList<NodeClusterReport> views) =>
         _last is null || (master.ClusterId.Length > 0 && master.ClusterId == _last.ClusterId) || Knows(master) || ListReplicas(master, views).Any(Knows);
 }

@@ -8,7 +8,7 @@ namespace AkkaKv.Backup.Targets;
 
 /// <summary>An AkkaKv node or cluster as the target of a restore or copy. One batch is filled while the one before it is applied.</summary>
 /// <remarks>Commands must come from a replication stream or a snapshot: conditions such as that of MSETNX are assumed to have held.</remarks>
-internal sealed class ClusterTarget : ITarget, IDisposable
+internal sealed class ClusterTarget : IReplayTarget, IDisposable
 {
     private const long IdleCheckIntervalMs = 1_000;
 
@@ -124,7 +124,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
     /// <summary>
     /// Sets the target's search indexes. Sends nothing if nothing changes, so that data without indexes can also go to a release without search.
     /// </summary>
-    public async Task SetIndexesAsync(IndexSet indexes, CancellationToken stop)
+    public async Task SetIndexesAsync(IndexDefinitionSet indexes, CancellationToken stop)
     {
         if (indexes.Count > 0 || (!_options.KeepsOtherIndexes && await HasIndexesAsync(stop)))
         {
@@ -211,7 +211,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
 
         // A flush is safe only for all slots: a shard may have received others by the time it runs. It also drops the search indexes.
         var mayFlush = slots.IsAll && glob is null && !(_options.KeepsOtherIndexes && await HasIndexesAsync(stop));
-        await new KeyRemoval(_masters, _claim, _sender).RunAsync(slots, database, glob, mayFlush, stop);
+        await new TargetKeyRemover(_masters, _claim, _sender).RunAsync(slots, database, glob, mayFlush, stop);
     }
 
     /// <summary>Whether the target has search indexes. A release without search answers the query with an error.</summary>

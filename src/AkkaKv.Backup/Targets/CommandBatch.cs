@@ -164,7 +164,7 @@ internal sealed class CommandBatch
                 BeginPart("SADD"u8, command[2]).Add(command[3]);
                 AddPart(database, _part);
                 return true;
-            case var _ when StreamCommand.ArgumentsPerKey(row) is > 0 and var width && _keys[^1].Position + width == command.Count:
+            case var _ when ReplicationCommandClassifier.ArgumentsPerKey(row) is > 0 and var width && _keys[^1].Position + width == command.Count:
                 AddBySlot(database, command, width);
                 return true;
             default:

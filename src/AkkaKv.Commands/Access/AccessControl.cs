@@ -196,12 +196,12 @@ internal sealed class AccessControl
     private static AclDenial Worse(AclDenial left, AclDenial right) =>
         right.Reason > left.Reason || (right.Reason == left.Reason && right.Argument > left.Argument) ? right : left;
 
-    private string? MessageOf(AclReason reason, AclUser user, CommandRow row) => reason switch
+    private string? MessageOf(AclDenialReason reason, AclUser user, CommandRow row) => reason switch
     {
-        AclReason.Database => "No permissions to access database",
+        AclDenialReason.Database => "No permissions to access database",
         _ when !RepliesAsRedis8 => null,
-        AclReason.Key => "No permissions to access a key",
-        AclReason.Channel => "No permissions to access a channel",
+        AclDenialReason.Key => "No permissions to access a key",
+        AclDenialReason.Channel => "No permissions to access a channel",
         _ => $"User {user.Name} has no permissions to run the '{row.FullName}' command",
     };
 
@@ -209,12 +209,12 @@ internal sealed class AccessControl
     {
         if (selector.Databases is { } databases && DatabaseRules.FindForbidden(databases, row, request, database, DatabaseCount) is >= 0 and var argument)
         {
-            return new AclDenial(AclReason.Database, argument);
+            return new AclDenial(AclDenialReason.Database, argument);
         }
 
         if (!selector.Commands.IsAll && !row.Has(CommandFlags.NoAuth) && !selector.Commands.Contains(row) && !HasAllowedArgument(selector, row, request))
         {
-            return new AclDenial(AclReason.Command, 0);
+            return new AclDenial(AclDenialReason.Command, 0);
         }
 
         if (!selector.AllKeys && row.Keys.Count > 0)
@@ -223,7 +223,7 @@ internal sealed class AccessControl
             {
                 if (!IsKeyAllowed(selector, request[position], permissions))
                 {
-                    return new AclDenial(AclReason.Key, position);
+                    return new AclDenial(AclDenialReason.Key, position);
                 }
             }
         }
@@ -235,7 +235,7 @@ internal sealed class AccessControl
             {
                 if (!IsChannelAllowed(selector, request[i], arePatterns))
                 {
-                    return new AclDenial(AclReason.Channel, i);
+                    return new AclDenial(AclDenialReason.Channel, i);
                 }
             }
         }

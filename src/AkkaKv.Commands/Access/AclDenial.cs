@@ -3,7 +3,7 @@ using AkkaKv.Commands.Table;
 namespace AkkaKv.Commands.Access;
 
 /// <summary>Why a request was denied. If several selectors deny a command, the highest value is reported.</summary>
-internal enum AclReason
+internal enum AclDenialReason
 {
     /// <summary>The request is allowed.</summary>
     None,
@@ -28,7 +28,7 @@ internal enum AclReason
 }
 
 /// <summary>Where a refused command came from.</summary>
-internal enum AclOrigin
+internal enum AclRequestOrigin
 {
     /// <summary>The denied command came directly from a client.</summary>
     TopLevel,
@@ -41,11 +41,11 @@ internal enum AclOrigin
 }
 
 /// <summary>The result of an ACL check.</summary>
-/// <param name="Reason">Why the request is denied, or <see cref="AclReason.None"/>.</param>
+/// <param name="Reason">Why the request is denied, or <see cref="AclDenialReason.None"/>.</param>
 /// <param name="Argument">The index of the denied argument, if it is a key, a channel or a database.</param>
-internal readonly record struct AclDenial(AclReason Reason, int Argument)
+internal readonly record struct AclDenial(AclDenialReason Reason, int Argument)
 {
-    public bool IsAllowed => Reason == AclReason.None;
+    public bool IsAllowed => Reason == AclDenialReason.None;
 
     /// <summary>The error text of Redis 8 or Valkey; null where the text of Redis 7.0 applies.</summary>
     public string? Message { get; init; }
@@ -54,8 +54,8 @@ internal readonly record struct AclDenial(AclReason Reason, int Argument)
     public string Error(CommandRow row) => Reason switch
     {
         _ when Message is not null => "NOPERM " + Message,
-        AclReason.Key => "NOPERM this user has no permissions to access one of the keys used as arguments",
-        AclReason.Channel => "NOPERM this user has no permissions to access one of the channels used as arguments",
+        AclDenialReason.Key => "NOPERM this user has no permissions to access one of the keys used as arguments",
+        AclDenialReason.Channel => "NOPERM this user has no permissions to access one of the channels used as arguments",
         _ => $"NOPERM this user has no permissions to run the '{row.FullName}' command",
     };
 
@@ -65,9 +65,9 @@ internal readonly record struct AclDenial(AclReason Reason, int Argument)
         + "This command is no longer allowed for the following reason: "
         + Reason switch
         {
-            AclReason.Key => "no permission to touch the specified keys",
-            AclReason.Channel => "no permission to access one of the channels used as arguments to the command",
-            AclReason.Database => "no permission",
+            AclDenialReason.Key => "no permission to touch the specified keys",
+            AclDenialReason.Channel => "no permission to access one of the channels used as arguments to the command",
+            AclDenialReason.Database => "no permission",
             _ => "no permission to execute the command or subcommand",
         };
 
@@ -75,8 +75,8 @@ internal readonly record struct AclDenial(AclReason Reason, int Argument)
     public string ErrorInScript() => Reason switch
     {
         _ when Message is not null => "ERR ACL failure in script: " + Message,
-        AclReason.Key => "ERR The user executing the script can't access at least one of the keys mentioned in the command arguments",
-        AclReason.Channel => "ERR The user executing the script can't publish to the channel mentioned in the command",
+        AclDenialReason.Key => "ERR The user executing the script can't access at least one of the keys mentioned in the command arguments",
+        AclDenialReason.Channel => "ERR The user executing the script can't publish to the channel mentioned in the command",
         _ => "ERR The user executing the script can't run this command or subcommand",
     };
 }

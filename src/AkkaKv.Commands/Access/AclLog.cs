@@ -1,7 +1,7 @@
 namespace AkkaKv.Commands.Access;
 
 /// <summary>An ACL LOG entry: one denial, or several identical ones.</summary>
-internal sealed record AclLogEntry(AclReason Reason, AclOrigin Origin, string Object, string User)
+internal sealed record AclLogEntry(AclDenialReason Reason, AclRequestOrigin Origin, string Object, string User)
 {
     /// <summary>How many times the denial occurred.</summary>
     public long Count { get; set; } = 1;
@@ -26,14 +26,14 @@ internal sealed class AclLog
     private const long SameWithinMs = 60_000;
 
     private readonly List<AclLogEntry> _entries = [];
-    private readonly long[] _totals = new long[Enum.GetValues<AclReason>().Length];
+    private readonly long[] _totals = new long[Enum.GetValues<AclDenialReason>().Length];
     private long _nextId;
 
     /// <summary>The ACL LOG entries, newest first.</summary>
     public IReadOnlyList<AclLogEntry> Entries => _entries;
 
     /// <summary>The number of ACL denials with the given reason since the server started. As in Redis, the count is never reset.</summary>
-    public long TotalOf(AclReason reason) => _totals[(int)reason];
+    public long TotalOf(AclDenialReason reason) => _totals[(int)reason];
 
     public void Clear() => _entries.Clear();
 

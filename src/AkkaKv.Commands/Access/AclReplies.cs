@@ -239,17 +239,17 @@ internal static class AclReplies
         string subject = access.RepliesAsRedis8 ? $"User {name}" : "This user";
         switch (denial.Reason)
         {
-            case AclReason.None:
+            case AclDenialReason.None:
                 reply.Ok();
                 break;
-            case AclReason.Command:
+            case AclDenialReason.Command:
                 reply.Bulk(AclText.Bytes($"{subject} has no permissions to run the '{row.FullName}' command"));
                 break;
-            case AclReason.Database:
+            case AclDenialReason.Database:
                 reply.Bulk(AclText.Bytes($"User {name} has no permissions to access database {AclText.Of(tried[denial.Argument])}"));
                 break;
             default:
-                string what = denial.Reason == AclReason.Key ? "key" : "channel";
+                string what = denial.Reason == AclDenialReason.Key ? "key" : "channel";
                 reply.Bulk(AclText.Bytes($"{subject} has no permissions to access the '{AclText.Of(tried[denial.Argument])}' {what}"));
                 break;
         }

@@ -48,7 +48,7 @@ public sealed class PortAccessControl
     public void SetFromFile(string user, SecretPair passwords) => _access.SetFromFile(AclFile.AsBytes(user), passwords);
 
     /// <summary>The login state of a new connection: authenticated as the default user if that user needs no password.</summary>
-    public PortLogin Connect() => new(_access.Default, _access.Default.IsOpen);
+    public PortLoginState Connect() => new(_access.Default, _access.Default.IsOpen);
 
     /// <summary>Logs the connection in. Returns false, and adds an ACL LOG entry, if the name or password is rejected.</summary>
     /// <param name="login">The connection's login state.</param>
@@ -57,7 +57,7 @@ public sealed class PortAccessControl
     /// <param name="password">The password that the client sent.</param>
     /// <param name="client">The client as CLIENT LIST shows it.</param>
     /// <param name="nowMs">The time in milliseconds, on the same clock as for <see cref="Execute"/>.</param>
-    public bool TryLogIn(PortLogin login, string command, string user, string password, string client, long nowMs)
+    public bool TryLogIn(PortLoginState login, string command, string user, string password, string client, long nowMs)
     {
         string name = AclText.Of(Encoding.UTF8.GetBytes(user));
         if (_access.Authenticate(name, Encoding.UTF8.GetBytes(password)) is { } account)
@@ -66,12 +66,12 @@ public sealed class PortAccessControl
             return true;
         }
 
-        Note(new AclLogEntry(AclReason.Login, AclOrigin.TopLevel, command, name), client, nowMs);
+        Note(new AclLogEntry(AclDenialReason.Login, AclRequestOrigin.TopLevel, command, name), client, nowMs);
         return false;
     }
 
     /// <summary>Logs a connection in by the names in its certificate, of which there is at least one; see <see cref="CertificateLogin"/>.</summary>
-    public void LogInByCertificate(PortLogin login, IReadOnlyList<string> names, string client, long nowMs)
+    public void LogInByCertificate(PortLoginState login, IReadOnlyList<string> names, string client, long nowMs)
     {
         if (CertificateLogin.FindUser(_access, names) is { } user)
         {
@@ -86,7 +86,7 @@ public sealed class PortAccessControl
     /// <summary>
     /// Checks a request. Returns the error reply and adds an ACL LOG entry if it is denied; otherwise null. <see cref="PortCommandLookup.Find"/> gives the row.
     /// </summary>
-    public string? Refusal(PortLogin login, CommandRow row, in Arguments request, string client, long nowMs)
+    public string? Refusal(PortLoginState login, CommandRow row, in Arguments request, string client, long nowMs)
     {
         if (login.User.HasAllPermissions)
         {
@@ -100,18 +100,18 @@ public sealed class PortAccessControl
         }
 
         string subject = denial.Argument == 0 ? row.FullName : AclText.Of(request[denial.Argument]);
-        Note(new AclLogEntry(denial.Reason, AclOrigin.TopLevel, subject, login.User.Name), client, nowMs);
+        Note(new AclLogEntry(denial.Reason, AclRequestOrigin.TopLevel, subject, login.User.Name), client, nowMs);
         return denial.Error(row);
     }
 
     /// <summary>Whether a connection may stay open after an ACL change: its user still exists and may use all its subscriptions.</summary>
-    public bool MayStay(PortLogin login, IEnumerable<string> channels, IEnumerable<string> patterns) =>
+    public bool MayStay(PortLoginState login, IEnumerable<string> channels, IEnumerable<string> patterns) =>
         _access.Find(login.User.Name) == login.User
         && channels.All(channel => AccessControl.MayUseChannel(login.User, Encoding.UTF8.GetBytes(channel), isPattern: false))
         && patterns.All(pattern => AccessControl.MayUseChannel(login.User, Encoding.UTF8.GetBytes(pattern), isPattern: true));
 
     /// <summary>Runs a subcommand of ACL. Connections for which <see cref="MayStay"/> is false afterwards are to be closed.</summary>
-    public void Execute(PortLogin login, CommandRow row, in Arguments request, long nowMs, ReplyWriter reply)
+    public void Execute(PortLoginState login, CommandRow row, in Arguments request, long nowMs, ReplyWriter reply)
     {
         switch (row.Name)
         {

@@ -43,7 +43,7 @@ internal sealed class RequiredPermissionFinder
 
     private static KeyPermissions PermissionsOf(CommandRow row, KeySpec spec, in Arguments request)
     {
-        string flags = KeyFlags.For(row, spec, request);
+        string flags = RequestKeyAccessFlags.For(row, spec, request);
         bool reads = flags.Contains("access", StringComparison.Ordinal);
         bool writes = flags.Contains("update", StringComparison.Ordinal) || flags.Contains("insert", StringComparison.Ordinal)
             || flags.Contains("delete", StringComparison.Ordinal);

@@ -28,13 +28,13 @@ internal static class UserSessions
             return true;
         }
 
-        AclOrigin origin = session.Transaction is null && !context.IsInTransaction ? AclOrigin.TopLevel : AclOrigin.Transaction;
-        context.Engine.LogDenial(session, new AclLogEntry(AclReason.Login, origin, AclText.Of(context.Args[0]), name), context.NowMs);
+        AclRequestOrigin origin = session.Transaction is null && !context.IsInTransaction ? AclRequestOrigin.TopLevel : AclRequestOrigin.Transaction;
+        context.Engine.LogDenial(session, new AclLogEntry(AclDenialReason.Login, origin, AclText.Of(context.Args[0]), name), context.NowMs);
         return false;
     }
 
     /// <summary>Checks a request against the connection's user, and records a denial in ACL LOG.</summary>
-    public static AclDenial CheckAccess(this CommandEngine engine, ClientSession session, CommandRow row, in Arguments request, AclOrigin origin)
+    public static AclDenial CheckAccess(this CommandEngine engine, ClientSession session, CommandRow row, in Arguments request, AclRequestOrigin origin)
     {
         if (session.Account is not { } user)
         {
@@ -42,7 +42,7 @@ internal static class UserSessions
         }
 
         AclDenial denial = engine.Access.Check(
-            user, row, request, origin == AclOrigin.Script ? engine.Scripts.Running.DatabaseIndex : NextDatabase(engine, session));
+            user, row, request, origin == AclRequestOrigin.Script ? engine.Scripts.Running.DatabaseIndex : NextDatabase(engine, session));
         if (!denial.IsAllowed)
         {
             string subject = denial.Argument == 0 ? row.FullName : AclText.Of(request[denial.Argument]);

@@ -39,7 +39,7 @@ public sealed class ClusterSettingsWait : ISessionHost
     public bool IsOn { get; private set; } = true;
 
     /// <inheritdoc/>
-    ConnectionBuffers ISessionHost.Buffers => default;
+    ConnectionBufferSizes ISessionHost.Buffers => default;
 
     /// <summary>The error for clients while the node waits for the cluster's settings. Clients treat it like LOADING at any start.</summary>
     internal static ReadOnlySpan<byte> Error => "LOADING This node does not have the users and settings of its cluster yet"u8;

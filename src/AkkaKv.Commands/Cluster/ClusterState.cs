@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Cluster;
 /// <param name="leaseMaxMs">The maximum duration of a master's lease.</param>
 public sealed class ClusterState(string shardName, ShardNode self, long leaseMaxMs = 0)
 {
-    private readonly SlotServingRights _rights = new(shardName, leaseMaxMs);
+    private readonly SlotServingPolicy _rights = new(shardName, leaseMaxMs);
 
     /// <summary>The shard that this node belongs to.</summary>
     public string ShardName { get; } = shardName;

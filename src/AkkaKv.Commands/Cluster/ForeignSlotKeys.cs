@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Cluster;
 
 /// <summary>
 /// Keys of slots that this shard does not own: keys of an import, leftovers of a move, and stray keys, which came with a file or are of unknown origin. No
-/// client sees them, and they neither expire nor are evicted. A master removes those that <see cref="ForeignSlotRemovalProofs"/> allows, a few at a time, and
+/// client sees them, and they neither expire nor are evicted. A master removes those that <see cref="ForeignSlotDeletionTracker"/> allows, a few at a time, and
 /// warns of stray keys.
 /// </summary>
 internal sealed class ForeignSlotKeys(CommandEngine engine)
@@ -23,7 +23,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
     private long _strayKeysReported;
 
     /// <summary>Tracks which keys of other shards' slots may be deleted.</summary>
-    public ForeignSlotRemovalProofs Proofs { get; } = new();
+    public ForeignSlotDeletionTracker Proofs { get; } = new();
 
     /// <summary>Whether obsolete keys of other shards' slots are still being removed.</summary>
     public bool IsRemoving => _isRemoving;

@@ -12,7 +12,7 @@ public sealed class SlotOwnership
 
     internal SlotOwnership(CommandEngine engine)
     {
-        (_engine, Redirections, Notices, Imports) = (engine, new HeldRedirections(engine), new SlotMoveNotifier(engine.Settings), new SlotImports(engine));
+        (_engine, Redirections, Notices, Imports) = (engine, new RedirectionDelay(engine), new SlotMoveNotifier(engine.Settings), new SlotImportCoordinator(engine));
         (Usage, Memory) = (new SlotUsage(engine), new SlotMemory(engine));
     }
 
@@ -23,7 +23,7 @@ public sealed class SlotOwnership
     internal SlotMemory Memory { get; }
 
     /// <summary>The incoming slot imports.</summary>
-    internal SlotImports Imports { get; }
+    internal SlotImportCoordinator Imports { get; }
 
     /// <summary>Notifies clients of slot moves.</summary>
     internal SlotMoveNotifier Notices { get; }
@@ -32,7 +32,7 @@ public sealed class SlotOwnership
     public long CountKeys(SlotMove move) => move.Slots.Sum(range => Enumerable.Range(range.First, range.Count).Sum(_engine.ForeignKeys.CountOf));
 
     /// <summary>Requests held until the node can redirect them.</summary>
-    internal HeldRedirections Redirections { get; }
+    internal RedirectionDelay Redirections { get; }
 
     /// <summary>Picks slots holding this fraction of the shard's keys. Each slot also counts as one key, which matters when there are few keys.</summary>
     public IReadOnlyList<SlotRange> Choose(double fraction)
@@ -206,7 +206,7 @@ public sealed class SlotOwnership
 
         // The move's source starts over with the next master, and this node gets the imported keys as a replica.
         Imports.End();
-        foreach (int slot in map.Moves.Where(move => move.To == cluster.ShardName).SelectMany(ForeignSlotRemovalProofs.SlotsOf))
+        foreach (int slot in map.Moves.Where(move => move.To == cluster.ShardName).SelectMany(ForeignSlotDeletionTracker.SlotsOf))
         {
             _engine.ForeignKeys.Proofs.Revoke(slot);
         }

@@ -145,7 +145,7 @@ internal sealed class CommandRunner
             return true;
         }
 
-        AclDenial denial = _engine.CheckAccess(session, queued.Row, queued.Arguments.View, AclOrigin.Transaction);
+        AclDenial denial = _engine.CheckAccess(session, queued.Row, queued.Arguments.View, AclRequestOrigin.Transaction);
         if (!denial.IsAllowed)
         {
             session.Reply.Error(denial.ErrorInExec());
@@ -245,7 +245,7 @@ internal sealed class CommandRunner
     private bool ServeFrom(BlockedOnKeys blocked, ReadOnlySpan<byte> key)
     {
         if (_engine.Settings.RepliesAsRedis8 && _context.Session.Account is { HasAllPermissions: false }
-            && _engine.CheckAccess(_context.Session, blocked.Row, _context.Args, AclOrigin.TopLevel) is { IsAllowed: false } denial)
+            && _engine.CheckAccess(_context.Session, blocked.Row, _context.Args, AclRequestOrigin.TopLevel) is { IsAllowed: false } denial)
         {
             _context.Reply.Error(AclText.Bytes(denial.Error(blocked.Row)));
             return true;

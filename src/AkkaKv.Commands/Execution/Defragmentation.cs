@@ -93,7 +93,7 @@ internal sealed class Defragmentation(CommandEngine engine)
             return 0;
         }
 
-        StoreMemory memory = engine.Store.DescribeMemory();
+        StoreMemoryUsage memory = engine.Store.DescribeMemory();
         long waste = memory.Active - memory.Used;
         double percent = memory.Used == 0 ? 0 : 100.0 * waste / memory.Used;
         if (waste < settings.ActiveDefragIgnoreBytes || percent < settings.ActiveDefragThresholdLower)

@@ -11,7 +11,7 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
     private readonly CommandEngine _engine = engine;
     private readonly CommandRunner _runner = runner;
     private readonly RequestRejections _rejections = new(engine);
-    private readonly CommandGates _gates = new(engine);
+    private readonly CommandPreconditions _gates = new(engine);
     private readonly ReplicatedSearchCommands _streamedSearch = new(engine);
 
     /// <summary>Executes one request of <paramref name="session"/>.</summary>

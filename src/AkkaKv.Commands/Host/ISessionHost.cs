@@ -22,7 +22,7 @@ public interface ISessionHost
     bool HasHungUp => false;
 
     /// <summary>The sizes of the connection's buffers that CLIENT LIST shows, in bytes.</summary>
-    ConnectionBuffers Buffers { get; }
+    ConnectionBufferSizes Buffers { get; }
 
     /// <summary>The socket's file descriptor; -1 if there is none.</summary>
     long SocketNumber => -1;
@@ -32,4 +32,4 @@ public interface ISessionHost
 /// <param name="Received">The bytes received and not yet executed, including the requests that arrived together with the running request.</param>
 /// <param name="ReceiveFree">The free bytes in the receive buffer.</param>
 /// <param name="Unsent">The bytes queued for sending, in addition to the session's output buffer.</param>
-public readonly record struct ConnectionBuffers(long Received, long ReceiveFree, long Unsent);
+public readonly record struct ConnectionBufferSizes(long Received, long ReceiveFree, long Unsent);

@@ -34,7 +34,7 @@ public sealed class NonKeyStateTransfer(CommandEngine engine)
         engine.Scripts.Functions.LoadAll(libraries, keepsOthers, replaces, out _);
 
     /// <summary>Replaces the search indexes with those of loaded data, outside of any command, and logs any that could not be loaded.</summary>
-    public void ReplaceIndexes(IndexSet indexes)
+    public void ReplaceIndexes(IndexDefinitionSet indexes)
     {
         foreach (string loss in indexes.Losses.Concat(
             engine.Indexes.ReplaceDefinitions(indexes.Requests).Select(problem => $"A search index is left out: {problem}")))

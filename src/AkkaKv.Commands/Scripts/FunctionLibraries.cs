@@ -12,7 +12,7 @@ namespace AkkaKv.Commands.Scripts;
 internal sealed record FunctionLibrary(string Name, byte[] Code, IReadOnlyList<RegisteredFunction> Functions);
 
 /// <summary>The function libraries of FUNCTION LOAD. They share one Lua state, separate from EVAL's and created on first use.</summary>
-internal sealed class FunctionLibraries(ScriptRun host, ServerSettings settings)
+internal sealed class FunctionLibraries(RunningScript host, ServerSettings settings)
 {
     /// <summary>The estimated overhead of a library or function, excluding its source.</summary>
     private const int EntryBytes = 200;

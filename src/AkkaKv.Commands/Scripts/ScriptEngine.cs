@@ -16,20 +16,20 @@ internal sealed class ScriptEngine : IDisposable
     {
         _engine = engine;
         _runner = runner;
-        Running = new ScriptRun(engine, runner);
+        Running = new RunningScript(engine, runner);
         Cache = new ScriptCache(Running, engine.Settings);
         Functions = new FunctionLibraries(Running, engine.Settings);
-        Shared = new SharedScripts(engine);
+        Shared = new ReplicatedScripts(engine);
     }
 
     /// <summary>The script that runs now.</summary>
-    public ScriptRun Running { get; }
+    public RunningScript Running { get; }
 
     /// <summary>The cache of compiled EVAL scripts.</summary>
     public ScriptCache Cache { get; }
 
     /// <summary>The cached scripts that are also sent to the replicas.</summary>
-    public SharedScripts Shared { get; }
+    public ReplicatedScripts Shared { get; }
 
     /// <summary>The function libraries loaded with FUNCTION LOAD.</summary>
     public FunctionLibraries Functions { get; }

@@ -17,8 +17,8 @@ public sealed class IndexCatalog : IDisposable
     private const long IndexOverheadBytes = 40 * 1024;
 
     private readonly CommandEngine _engine;
-    private readonly SortedDictionary<string, CatalogEntry> _byName = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, CatalogEntry> _byAlias = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, SearchIndexCatalogEntry> _byName = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, SearchIndexCatalogEntry> _byAlias = new(StringComparer.Ordinal);
 
     internal IndexCatalog(CommandEngine engine, ulong randomSeed)
     {
@@ -28,7 +28,7 @@ public sealed class IndexCatalog : IDisposable
     }
 
     /// <summary>All search indexes, sorted by name.</summary>
-    public IReadOnlyCollection<CatalogEntry> All => _byName.Values;
+    public IReadOnlyCollection<SearchIndexCatalogEntry> All => _byName.Values;
 
     /// <summary>
     /// Whether indexes keep only their definitions and stay empty. Set for an engine that only replays a file, because the engine that adopts the data builds
@@ -45,7 +45,7 @@ public sealed class IndexCatalog : IDisposable
     internal CursorTable Cursors { get; }
 
     /// <summary>The index with this name or alias, or null.</summary>
-    public CatalogEntry? Find(string nameOrAlias) => _byName.GetValueOrDefault(nameOrAlias) ?? _byAlias.GetValueOrDefault(nameOrAlias);
+    public SearchIndexCatalogEntry? Find(string nameOrAlias) => _byName.GetValueOrDefault(nameOrAlias) ?? _byAlias.GetValueOrDefault(nameOrAlias);
 
     /// <summary>The FT.CREATE and FT.ALIASADD requests that define all indexes. They omit SKIPINITIALSCAN, because the receiver must index every key.</summary>
     public IReadOnlyList<byte[][]> GetDefinitionRequests() =>
@@ -61,7 +61,7 @@ public sealed class IndexCatalog : IDisposable
     public IReadOnlyList<string> ReplaceDefinitions(IReadOnlyList<byte[][]> requests)
     {
         var problems = new List<string>();
-        var kept = new HashSet<CatalogEntry>();
+        var kept = new HashSet<SearchIndexCatalogEntry>();
         _byAlias.Clear();
         ILookup<bool, byte[][]> byIsAlias = requests.ToLookup(request => request is [var name, _, _] && Ascii.EqualsIgnoreCase(name, "FT.ALIASADD"u8));
         var missing = new List<IndexDefinition>();
@@ -113,7 +113,7 @@ public sealed class IndexCatalog : IDisposable
 
     internal bool HasAlias(string alias) => _byAlias.ContainsKey(alias);
 
-    internal CatalogEntry Create(IndexDefinition definition)
+    internal SearchIndexCatalogEntry Create(IndexDefinition definition)
     {
         if (Find(definition.Name) is not null)
         {
@@ -125,7 +125,7 @@ public sealed class IndexCatalog : IDisposable
             throw new SearchException($"Maximum number of indexes ({CountMax}) reached");
         }
 
-        var entry = new CatalogEntry(definition, _engine.Store);
+        var entry = new SearchIndexCatalogEntry(definition, _engine.Store);
         _byName.Add(definition.Name, entry);
         if (!KeepsOnlyDefinitions)
         {
@@ -141,7 +141,7 @@ public sealed class IndexCatalog : IDisposable
     }
 
     /// <summary>Rebuilds an index with a definition that has the same prefixes and at least the same fields. Its running queries restart.</summary>
-    internal void Rebuild(CatalogEntry entry, IndexDefinition definition)
+    internal void Rebuild(SearchIndexCatalogEntry entry, IndexDefinition definition)
     {
         _engine.Queries.Restart(entry);
         entry.Replace(definition);
@@ -156,13 +156,13 @@ public sealed class IndexCatalog : IDisposable
             return;
         }
 
-        foreach (CatalogEntry entry in _byName.Values)
+        foreach (SearchIndexCatalogEntry entry in _byName.Values)
         {
             Rebuild(entry, entry.Definition);
         }
     }
 
-    internal void Drop(CatalogEntry entry)
+    internal void Drop(SearchIndexCatalogEntry entry)
     {
         _engine.Queries.Restart(entry);
         _byName.Remove(entry.Definition.Name);
@@ -181,7 +181,7 @@ public sealed class IndexCatalog : IDisposable
     /// <summary>Adds an alias, or points it at another index.</summary>
     internal void SetAlias(string alias, string indexName)
     {
-        CatalogEntry entry = _byName.GetValueOrDefault(indexName) ?? throw new SearchException("Unknown index name (or name is an alias itself)");
+        SearchIndexCatalogEntry entry = _byName.GetValueOrDefault(indexName) ?? throw new SearchException("Unknown index name (or name is an alias itself)");
         if (_byName.ContainsKey(alias))
         {
             throw new SearchException("Alias conflicts with an existing index name");
@@ -206,7 +206,7 @@ public sealed class IndexCatalog : IDisposable
         }
 
         Cursors.ExpireIdle(nowMs);
-        foreach (CatalogEntry entry in _byName.Values)
+        foreach (SearchIndexCatalogEntry entry in _byName.Values)
         {
             if (!entry.IsBuilt || entry.HasGraph || entry.Index.Documents.HasRetired)
             {
@@ -215,7 +215,7 @@ public sealed class IndexCatalog : IDisposable
         }
     }
 
-    private void Scan(CatalogEntry entry)
+    private void Scan(SearchIndexCatalogEntry entry)
     {
         if (!KeepsOnlyDefinitions)
         {

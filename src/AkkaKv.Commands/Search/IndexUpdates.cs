@@ -6,12 +6,12 @@ namespace AkkaKv.Commands.Search;
 /// <summary>Keeps the indexes up to date: takes changed keys to the indexes that cover them, and does the indexes' background work.</summary>
 internal sealed class IndexUpdates(CommandEngine engine)
 {
-    private readonly Dictionary<byte[], List<CatalogEntry>> _byPrefix = new(ByteKeyComparer.Instance);
+    private readonly Dictionary<byte[], List<SearchIndexCatalogEntry>> _byPrefix = new(ByteKeyComparer.Instance);
 
     // The number of index key prefixes of each length. A changed key costs one lookup per length, however many indexes there are.
     private readonly SortedList<int, int> _prefixLengths = [];
     private readonly KeyQueue _changed = new();
-    private readonly Queue<CatalogEntry> _withWork = new();
+    private readonly Queue<SearchIndexCatalogEntry> _withWork = new();
 
     /// <summary>Whether keys have changed since the last <see cref="Apply"/>.</summary>
     public bool HasChanges { get; private set; }
@@ -19,7 +19,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
     /// <summary>Whether any search index must be notified of key changes.</summary>
     public bool IsWatching { get; private set; }
 
-    public void Watch(CatalogEntry entry)
+    public void Watch(SearchIndexCatalogEntry entry)
     {
         foreach (byte[] prefix in PrefixesOf(entry))
         {
@@ -31,11 +31,11 @@ internal sealed class IndexUpdates(CommandEngine engine)
         IsWatching = true;
     }
 
-    public void Unwatch(CatalogEntry entry)
+    public void Unwatch(SearchIndexCatalogEntry entry)
     {
         foreach (byte[] prefix in PrefixesOf(entry))
         {
-            if (!_byPrefix.TryGetValue(prefix, out List<CatalogEntry>? entries) || !entries.Remove(entry))
+            if (!_byPrefix.TryGetValue(prefix, out List<SearchIndexCatalogEntry>? entries) || !entries.Remove(entry))
             {
                 continue;
             }
@@ -75,9 +75,9 @@ internal sealed class IndexUpdates(CommandEngine engine)
             ReadOnlySpan<byte> key = _changed.First;
             for (int i = 0; i < _prefixLengths.Count && _prefixLengths.GetKeyAtIndex(i) <= key.Length; i++)
             {
-                if (byPrefix.TryGetValue(key[.._prefixLengths.GetKeyAtIndex(i)], out List<CatalogEntry>? entries))
+                if (byPrefix.TryGetValue(key[.._prefixLengths.GetKeyAtIndex(i)], out List<SearchIndexCatalogEntry>? entries))
                 {
-                    foreach (CatalogEntry entry in entries)
+                    foreach (SearchIndexCatalogEntry entry in entries)
                     {
                         Refresh(entry, key, nowMs);
                     }
@@ -89,7 +89,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
     }
 
     /// <summary>Schedules an index that may have background work.</summary>
-    public void Schedule(CatalogEntry entry)
+    public void Schedule(SearchIndexCatalogEntry entry)
     {
         if (!entry.IsQueued)
         {
@@ -107,7 +107,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
     /// <summary>Runs one step of one index's background work; false if there is no work.</summary>
     public bool WorkSome(long nowMs)
     {
-        if (!_withWork.TryDequeue(out CatalogEntry? entry))
+        if (!_withWork.TryDequeue(out SearchIndexCatalogEntry? entry))
         {
             return false;
         }
@@ -121,12 +121,12 @@ internal sealed class IndexUpdates(CommandEngine engine)
         return true;
     }
 
-    private static IEnumerable<byte[]> PrefixesOf(CatalogEntry entry) => entry.Definition.Prefixes.Distinct().Select(Encoding.Latin1.GetBytes);
+    private static IEnumerable<byte[]> PrefixesOf(SearchIndexCatalogEntry entry) => entry.Definition.Prefixes.Distinct().Select(Encoding.Latin1.GetBytes);
 
     /// <summary>
     /// Runs one step of an index's background work and returns whether more is due. If memory runs out, the work pauses until the cron schedules it again.
     /// </summary>
-    private static bool TryWork(CatalogEntry entry, long nowMs)
+    private static bool TryWork(SearchIndexCatalogEntry entry, long nowMs)
     {
         try
         {
@@ -145,7 +145,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
     }
 
     /// <summary>Reindexes a changed key. The write has already happened, and must be answered and propagated even if indexing fails.</summary>
-    private void Refresh(CatalogEntry entry, ReadOnlySpan<byte> key, long nowMs)
+    private void Refresh(SearchIndexCatalogEntry entry, ReadOnlySpan<byte> key, long nowMs)
     {
         try
         {

@@ -37,7 +37,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
     /// <param name="entry">The index that must be complete before the first step; null if none is read.</param>
     /// <param name="timeoutMs">The query's timeout in milliseconds; 0 for no limit, null for the server's setting.</param>
     /// <param name="steps">The query's steps. They must not use <paramref name="context"/>, which may belong to another command by the time they run.</param>
-    public void Run(CommandContext context, CatalogEntry? entry, long? timeoutMs, QuerySteps steps)
+    public void Run(CommandContext context, SearchIndexCatalogEntry? entry, long? timeoutMs, QuerySteps steps)
     {
         engine.Indexes.Updates.Apply(context.NowMs);
         long maxMemory = engine.Settings.MaxMemory;
@@ -117,7 +117,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
     }
 
     /// <summary>Makes an index's running queries release it and restart on its replacement. Call before the index is freed.</summary>
-    public void Restart(CatalogEntry entry)
+    public void Restart(SearchIndexCatalogEntry entry)
     {
         foreach (RunningQuery query in _running.Select(QueryOf).Where(query => query.Entry == entry))
         {

@@ -14,14 +14,14 @@ internal delegate IEnumerable<WorkStep> QuerySteps(ReplyWriter reply, long nowMs
 /// <param name="entry">The index that the query reads; null if it reads no index.</param>
 /// <param name="steps">Creates the query's steps.</param>
 /// <param name="client">The writer for the reply to the query's client.</param>
-internal sealed class RunningQuery(CatalogEntry? entry, QuerySteps steps, ReplyWriter client)
+internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps steps, ReplyWriter client)
 {
     private const string TimeoutError = "Timeout limit was reached";
 
     private readonly ReplyWriter _reply = new(new OutputBuffer()) { RespVersion = client.RespVersion, ShortestDoubles = client.ShortestDoubles };
     private IEnumerator<WorkStep>? _steps;
 
-    public CatalogEntry? Entry => entry;
+    public SearchIndexCatalogEntry? Entry => entry;
 
     /// <summary>When the query times out, in nanoseconds of the monotonic clock.</summary>
     public required long DeadlineNanoseconds { get; set; }

@@ -27,7 +27,7 @@ internal sealed class HotKeysOptions
 }
 
 /// <summary>The total run time and bytes of a set of commands.</summary>
-internal sealed class HotKeysTotal
+internal sealed class HotKeysCostTotals
 {
     public long Nanoseconds { get; private set; }
 
@@ -52,18 +52,18 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
     public long StartedAtMs => startedAtMs;
 
     /// <summary>The top keys by run time in nanoseconds; null if not requested.</summary>
-    public HeaviestKeys? ByTime { get; } = options.ByTime ? new HeaviestKeys() : null;
+    public HeavyKeySketch? ByTime { get; } = options.ByTime ? new HeavyKeySketch() : null;
 
     /// <summary>The top keys by bytes; null if not requested.</summary>
-    public HeaviestKeys? ByBytes { get; } = options.ByBytes ? new HeaviestKeys() : null;
+    public HeavyKeySketch? ByBytes { get; } = options.ByBytes ? new HeavyKeySketch() : null;
 
-    public HotKeysTotal All { get; } = new();
+    public HotKeysCostTotals All { get; } = new();
 
     /// <summary>The total run time and bytes of the commands in the slots that HOTKEYS observes.</summary>
-    public HotKeysTotal Selected { get; } = new();
+    public HotKeysCostTotals Selected { get; } = new();
 
     /// <summary>The total run time and bytes of the sampled commands in the slots that HOTKEYS observes.</summary>
-    public HotKeysTotal Sampled { get; } = new();
+    public HotKeysCostTotals Sampled { get; } = new();
 
     /// <summary>The processor time of the whole process during the collection.</summary>
     public (long UserMs, long SystemMs) ProcessorTime
@@ -116,7 +116,7 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
         foreach ((int position, _) in _keys)
         {
             ReadOnlySpan<byte> key = request[position];
-            ulong hash = HeaviestKeys.Hash(key);
+            ulong hash = HeavyKeySketch.Hash(key);
             ByTime?.Add(key, hash, cost.Nanoseconds / _keys.Count);
             ByBytes?.Add(key, hash, bytes / _keys.Count);
         }

@@ -57,7 +57,7 @@ public sealed class ServerStatistics
     public long OutputLimitDisconnections { get; set; }
 
     /// <summary>The external counters at the last CONFIG RESETSTAT.</summary>
-    internal ExternalCounters OutsideAtReset { get; private set; }
+    internal NonResettableCounters OutsideAtReset { get; private set; }
 
     /// <summary>The number of error replies sent.</summary>
     public long ErrorReplies { get; internal set; }
@@ -171,7 +171,7 @@ public sealed class ServerStatistics
         }
     }
 
-    internal void Reset(in ExternalCounters outside)
+    internal void Reset(in NonResettableCounters outside)
     {
         OutsideAtReset = outside;
         foreach (RateMeter meter in (RateMeter[])[Commands, InputBytes, OutputBytes, ReplicationInputBytes, ReplicationOutputBytes, Turns, TurnMicroseconds])

@@ -120,13 +120,13 @@ public sealed class CommandTable
     /// <summary>The row named <paramref name="name"/>, in any case, served or not; null if Redis has none.</summary>
     public CommandRow? Find(ReadOnlySpan<byte> name)
     {
-        ulong word = CommandName.WordOf(name);
+        ulong word = CommandNamePacking.WordOf(name);
         uint slot = Hash(word);
         while (true)
         {
             ref readonly (ulong Word, byte[] Name, CommandRow Row) named = ref _slots[slot % SlotCount];
             if (named.Row is null || (named.Word == word && named.Name.Length == name.Length
-                && (name.Length <= CommandName.WholeLengthMax || Ascii.EqualsIgnoreCase(named.Name, name))))
+                && (name.Length <= CommandNamePacking.WholeLengthMax || Ascii.EqualsIgnoreCase(named.Name, name))))
             {
                 return named.Row;
             }
@@ -162,7 +162,7 @@ public sealed class CommandTable
 
     private void Add(byte[] name, CommandRow row)
     {
-        ulong word = CommandName.WordOf(name);
+        ulong word = CommandNamePacking.WordOf(name);
         uint slot = Hash(word);
         while (_slots[slot % SlotCount].Row is not null)
         {

@@ -143,13 +143,13 @@ internal sealed unsafe class MemoryCompaction(Database database)
         var expiry = _expiries == null ? Database.NoExpiry : element.ExpireAtMs;
         if (expiry != Database.NoExpiry)
         {
-            new CountedTree(_expiries, heap).Remove(expiry, element);
+            new OrderStatisticTree(_expiries, heap).Remove(expiry, element);
         }
 
         slot.Bucket->SetAddress(slot.Index, heap.Move(element.Address, element.SizeClass));
         if (expiry != Database.NoExpiry)
         {
-            new CountedTree(_expiries, heap).Insert(expiry, slot.Entry);
+            new OrderStatisticTree(_expiries, heap).Insert(expiry, slot.Entry);
         }
 
         Moved++;

@@ -18,7 +18,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     private readonly nint[] _currentPages = new nint[SizeClasses.Count];
     private readonly long[] _pageCounts = new long[SizeClasses.Count];
     private readonly long[] _usedBlocks = new long[SizeClasses.Count];
-    private readonly BlockGuard? _guard;
+    private readonly SlabBlockMisuseDetector? _guard;
     private LargeBlock* _largeBlocks;
     private long _largeBytes;
     private long _reclaimCount;
@@ -31,7 +31,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     {
         _context = context;
         _pages = new PagePool(context);
-        _guard = guarded ? new BlockGuard() : null;
+        _guard = guarded ? new SlabBlockMisuseDetector() : null;
     }
 
     /// <summary>Creates a heap that belongs to no store.</summary>

@@ -12,7 +12,7 @@ namespace AkkaKv.Keyspace.Snapshots;
 public sealed class StoreSnapshot : IDisposable
 {
     /// <summary>The most snapshots that one store can have at once, including abandoned snapshots that have not finished yet.</summary>
-    public const int CountMax = SnapshotMarks.Max;
+    public const int CountMax = RunningSnapshotRegistry.Max;
 
     private readonly Store _store;
     private readonly List<DatabaseSnapshot> _parts = [];

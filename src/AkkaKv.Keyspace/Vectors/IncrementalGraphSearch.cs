@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 namespace AkkaKv.Keyspace.Vectors;
 
 /// <summary>Filters the nodes that a <see cref="IncrementalGraphSearch"/> may return, and gives them labels that are more stable than their ids.</summary>
-internal unsafe interface INodeLabels
+internal unsafe interface IGraphNodeLabeler
 {
     /// <summary>Gets the label under which a graph node appears in the search's results, or a negative number to exclude the node. It may be called twice for a node if the graph changes during the search.</summary>
     int LabelOf(GraphRoot* graph, GraphNode* node, float distance);
@@ -20,7 +20,7 @@ internal sealed unsafe class IncrementalGraphSearch
 
     // The nearest nodes found so far, stored as bitwise complements so that the farthest is on top of the min-heap.
     private readonly CandidateHeap _found = new();
-    private readonly IdSet _visited = new();
+    private readonly GraphNodeIdSet _visited = new();
     private int _layer;
     private int _ef;
     private long _radius;
@@ -73,7 +73,7 @@ internal sealed unsafe class IncrementalGraphSearch
     /// <summary>Continues the graph search, charging its comparisons to the budget. Returns true when the search has ended.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool Advance<TLabels>(GraphRoot* graph, GraphNode* query, TLabels labels, ref int budget)
-        where TLabels : INodeLabels
+        where TLabels : IGraphNodeLabeler
     {
         if (graph->Entry == null)
         {

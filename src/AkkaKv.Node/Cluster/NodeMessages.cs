@@ -90,7 +90,7 @@ public sealed record LeavePermissionRequest(string Host, int Port, string ShardN
 
 /// <summary>A sentinel's answer to <see cref="LeavePermissionRequest"/>.</summary>
 /// <param name="Verdict">Whether the node may stop.</param>
-public sealed record LeavePermissionResponse(LeaveVerdict Verdict) : NodeMessage;
+public sealed record LeavePermissionResponse(NodeStopDecision Verdict) : NodeMessage;
 
 /// <summary>A data node asks a sentinel to change the slot map. It repeats the request until it receives a newer map, from any sentinel.</summary>
 /// <param name="Change">The requested change to the slot map.</param>

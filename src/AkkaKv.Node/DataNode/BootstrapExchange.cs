@@ -124,5 +124,5 @@ internal sealed class BootstrapExchange(Machine machine, ClusterState cluster, R
 /// <summary>Another node's answer to a <see cref="BootstrapExchange"/> request; the answer is null if the call failed.</summary>
 internal sealed record BootstrapResponse(BootstrapExchange Talk, ShardNode Other, RespValue? Answer) : IKeyspaceWork
 {
-    public void Execute(KeyspaceTurn turn) => Talk.OnAnswer(Other, Answer, turn.NowMs);
+    public void Execute(KeyspaceWorkContext turn) => Talk.OnAnswer(Other, Answer, turn.NowMs);
 }

@@ -39,6 +39,6 @@ internal sealed record DataNodeContext(NodeSettings Settings, Machine Machine, I
 
     private sealed record ScheduledAction(Action Action) : IKeyspaceWork
     {
-        public void Execute(KeyspaceTurn turn) => Action();
+        public void Execute(KeyspaceWorkContext turn) => Action();
     }
 }

@@ -9,13 +9,13 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>The only owner of a node's data. It handles one message at a time, so nothing in the keyspace needs a lock. After each message it hands the writes to the replicas and the append-only file, and sends the replies that need not wait for them.</summary>
-internal sealed class DataNodeCore : ITurnRunner, IDisposable
+internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
 {
     private readonly DataNodeContext _context;
     private readonly DataNodeParts _parts;
     private readonly WriteFence? _fence;
     private readonly CommandEngine _engine;
-    private readonly KeyspaceTurn _turn;
+    private readonly KeyspaceWorkContext _turn;
     private readonly ReplicationController _replication;
     private readonly NodeAof _aof;
 
@@ -54,7 +54,7 @@ internal sealed class DataNodeCore : ITurnRunner, IDisposable
     /// </remarks>
     public bool Receive(object message)
     {
-        if (message is RequestRound round)
+        if (message is RequestBatchGroup round)
         {
             round.Execute(_turn, this);
             return true;

@@ -31,7 +31,7 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
             new ReplicationContext(GetEngine, context.Shell.ReplicationActors, machine, log), this);
         Persistence = new NodePersistence(saving, settings.Values, settings.DataFileDirectory);
         Aof = new NodeAof(saving, settings.Values, settings.DataFileDirectory, new CommitGate(machine.Clock, Replication.Quorum));
-        Streams = new WriteStreams(Replication, Aof);
+        Streams = new WritePropagationTargets(Replication, Aof);
         var server = new ServerControl(context, Persistence, Aof, Replication, setup.Desk, setup.Tls, this);
 
         Engine = new CommandEngine(store, setup.InForce, server, Replication, Streams, machine.Random.NextUInt64()) { Status = context.Status };
@@ -42,7 +42,7 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
             Bootstrap = new BootstrapExchange(machine, cluster, Replication, context.Shell, log);
         }
 
-        Turn = new KeyspaceTurn(Engine, Aof.Commits, setup.Fence, machine);
+        Turn = new KeyspaceWorkContext(Engine, Aof.Commits, setup.Fence, machine);
         Checkpoints = new CheckpointCommand(context, Engine, Replication, Aof.Commits);
         Startup = new StartupLoad(saving, Persistence, Aof, settings, Replication, OnLoaded);
         Role = new RoleChangeHandler(context, Replication, Startup, server);
@@ -61,7 +61,7 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
 
     public NodeAof Aof { get; }
 
-    public WriteStreams Streams { get; }
+    public WritePropagationTargets Streams { get; }
 
     /// <summary>Moves slots to other shards; null in a node without shards.</summary>
     public SlotMover? Mover { get; }
@@ -69,7 +69,7 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
     /// <summary>Exchanges the state that bootstraps a manually created cluster; null in a node without shards.</summary>
     public BootstrapExchange? Bootstrap { get; }
 
-    public KeyspaceTurn Turn { get; }
+    public KeyspaceWorkContext Turn { get; }
 
     public CheckpointCommand Checkpoints { get; }
 

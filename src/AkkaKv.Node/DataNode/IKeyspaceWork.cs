@@ -4,5 +4,5 @@ namespace AkkaKv.Node.DataNode;
 internal interface IKeyspaceWork
 {
     /// <summary>Runs the work item with exclusive access to the keyspace.</summary>
-    void Execute(KeyspaceTurn turn);
+    void Execute(KeyspaceWorkContext turn);
 }

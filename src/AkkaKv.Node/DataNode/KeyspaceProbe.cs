@@ -8,7 +8,7 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
     /// <summary>How many checks may find that the keyspace has handled no new message before a probe is sent. By default the cron runs once for every two checks.</summary>
     private const int QuietChecksMax = 2;
 
-    private KeyspaceTurn? _turn;
+    private KeyspaceWorkContext? _turn;
     private long _turnCount;
     private long _progressAt;
     private int _quietLooks;
@@ -58,7 +58,7 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
         return 0;
     }
 
-    void IKeyspaceWork.Execute(KeyspaceTurn turn)
+    void IKeyspaceWork.Execute(KeyspaceWorkContext turn)
     {
         RunId = turn.Engine.Server.Facts.RunId;
         _turn = turn;

@@ -33,5 +33,5 @@ internal static class LateRequestForwarder
 /// <summary>Delivers the current master's reply to a request that was forwarded after a handover. The reply is empty if none came.</summary>
 internal sealed record LateRequestAnswered(ForwardedClientRequest Late, byte[] Reply, bool WasSent) : IKeyspaceWork
 {
-    public void Execute(KeyspaceTurn turn) => turn.Engine.Events.EndLateRequest(Late, Reply, WasSent, turn.NowMs);
+    public void Execute(KeyspaceWorkContext turn) => turn.Engine.Events.EndLateRequest(Late, Reply, WasSent, turn.NowMs);
 }

@@ -104,5 +104,5 @@ internal static class MigrationTransfer
 /// <summary>Delivers the result of a MIGRATE to the keyspace.</summary>
 internal sealed record MigrationEnded(Migration Migration, MigrationResult Result) : IKeyspaceWork
 {
-    public void Execute(KeyspaceTurn turn) => turn.Engine.Events.EndMigration(Migration, Result, turn.NowMs);
+    public void Execute(KeyspaceWorkContext turn) => turn.Engine.Events.EndMigration(Migration, Result, turn.NowMs);
 }

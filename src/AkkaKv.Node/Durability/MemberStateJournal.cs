@@ -21,9 +21,9 @@ internal sealed class MemberStateJournal(
     private static readonly TimeSpan OldFilesAge = TimeSpan.FromMinutes(10);
 
     private readonly QuorumFileContent? _memory = file.Read();
-    private readonly List<MemberStateAtMark> _earlier = [];
+    private readonly List<MemberStateAtEpoch> _earlier = [];
     private LoadedFiles _files;
-    private MemberStateAtMark? _current;
+    private MemberStateAtEpoch? _current;
     private ReplicationId _currentId;
 
     /// <summary>The offset at which the append-only file contains the current replication id and the master's latest epoch announcement.</summary>
@@ -221,7 +221,7 @@ internal sealed class MemberStateJournal(
     private void CaptureMemberState(long markedAt)
     {
         _currentId = history.Id;
-        _current = new MemberStateAtMark(standing.Epoch, standing.Members, standing.IsWhole, history.Id.ToString(), markedAt);
+        _current = new MemberStateAtEpoch(standing.Epoch, standing.Members, standing.IsWhole, history.Id.ToString(), markedAt);
     }
 
     private void Write(MemberStateChangeKind change)

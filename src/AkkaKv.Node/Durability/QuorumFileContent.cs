@@ -30,13 +30,13 @@ internal sealed record QuorumFileContent(
     DurabilityLevel KeptBy,
     string Boot,
     long? KeptUntil = null,
-    IReadOnlyList<MemberStateAtMark>? Earlier = null)
+    IReadOnlyList<MemberStateAtEpoch>? Earlier = null)
 {
     public const int CurrentFormat = 1;
 
     /// <summary>The newest member state that applies to data with this replication id and offset; null if none does.</summary>
-    public MemberStateAtMark? Find(string history, long offset) => (Earlier ?? [])
-        .Append(new MemberStateAtMark(Epoch, Members, IsWhole, History, MarkedAt))
+    public MemberStateAtEpoch? Find(string history, long offset) => (Earlier ?? [])
+        .Append(new MemberStateAtEpoch(Epoch, Members, IsWhole, History, MarkedAt))
         .LastOrDefault(standing => standing is { Members: not null } && standing.History == history && offset >= standing.MarkedAt);
 }
 
@@ -46,7 +46,7 @@ internal sealed record QuorumFileContent(
 /// <param name="IsWhole">Whether the node had every write that it had confirmed.</param>
 /// <param name="History">The replication id of the node's data when the master announced its epoch.</param>
 /// <param name="MarkedAt">The replication offset just after the master's epoch announcement.</param>
-internal sealed record MemberStateAtMark(long Epoch, IReadOnlyList<string> Members, bool IsWhole, string History, long MarkedAt);
+internal sealed record MemberStateAtEpoch(long Epoch, IReadOnlyList<string> Members, bool IsWhole, string History, long MarkedAt);
 
 /// <summary>The durability level of the writes that a node confirms, from the weakest to the strongest.</summary>
 internal enum DurabilityLevel

@@ -37,7 +37,7 @@ internal sealed class ShardQuorum : IReplyQuorum
 
     private QuorumLeadership? _leadership;
     private QuorumLease? _lease;
-    private QuorumMark? _passing;
+    private QuorumEpochMarker? _passing;
     private long? _unmarkedSince;
     private long? _incompleteSince;
     private long? _kept;
@@ -325,7 +325,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     public QuorumMemberHello? Introduce() => IsOn ? MemberState.Introduce(_machine.Random.NextHex(16), _history.Offset) : null;
 
     /// <summary>Notes a master's announcement of its epoch and quorum members that is being executed. It takes effect once it has been appended to this node's replication stream.</summary>
-    public void BeginMark(QuorumMark mark) => _passing = mark;
+    public void BeginMark(QuorumEpochMarker mark) => _passing = mark;
 
     /// <summary>Called after a command from the master has been appended to this node's replication stream. Applies the pending epoch announcement, if any.</summary>
     public void ApplyPendingMark()
@@ -400,7 +400,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>Records a clean shutdown. All data up to the current offset are on the disk.</summary>
     public void Ended(int streamDatabase) => _journal?.Ended(streamDatabase);
 
-    private void Append(QuorumLeadership leadership, QuorumMark mark)
+    private void Append(QuorumLeadership leadership, QuorumEpochMarker mark)
     {
         var isFirst = !leadership.IsMarked;
         _history.StartBacklog(_machine.Random.NextReplicationId());

@@ -45,7 +45,7 @@ internal enum StartupDataState
 /// </summary>
 /// <param name="Kind">The result of comparing quorum.json with the data files.</param>
 /// <param name="MemberState">The recorded member state that applies to the data; null if none does.</param>
-internal sealed record StartupDataVerdict(StartupDataState Kind, MemberStateAtMark? MemberState = null)
+internal sealed record StartupDataVerdict(StartupDataState Kind, MemberStateAtEpoch? MemberState = null)
 {
     /// <summary>
     /// Whether the data keep their replication id. Other data begin a new history, so that no partial resynchronisation can join them to different data.

@@ -9,13 +9,13 @@ namespace AkkaKv.Node.Gateway;
 
 /// <summary>
 /// The input side of a data node's client. Requests are parsed on the socket's thread and posted to the keyspace as one batch; the connection itself is that
-/// message, unless it joins a <see cref="RequestRound"/>. The next bytes are read when the batch is done.
+/// message, unless it joins a <see cref="RequestBatchGroup"/>. The next bytes are read when the batch is done.
 /// </summary>
 /// <remarks>
 /// <see cref="_baton"/> decides which thread continues reading. If the keyspace ran inline, the batch is done when Post returns and the socket's thread
 /// continues. Otherwise the thread that finishes the batch continues.
 /// </remarks>
-internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounters traffic, IMailbox keyspace, RequestRound round)
+internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounters traffic, IMailbox keyspace, RequestBatchGroup round)
     : TcpConnection(socket, traffic)
 {
     private const int Posted = 0;
@@ -111,7 +111,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         keyspace.Post(this);
     }
 
-    /// <summary>Adds the connection's request batch to the current <see cref="RequestRound"/>.</summary>
+    /// <summary>Adds the connection's request batch to the current <see cref="RequestBatchGroup"/>.</summary>
     protected abstract void JoinRound(bool mayWait);
 
     /// <summary>

@@ -34,7 +34,7 @@ public sealed class BusyScriptResponder(IClock clock)
     }
 
     /// <summary>Answers the requests that have arrived. Called inside the keyspace actor, from inside a long script.</summary>
-    internal void Serve(KeyspaceTurn turn)
+    internal void Serve(KeyspaceWorkContext turn)
     {
         var now = clock.MonotonicMs;
         if (now - _servedAt < IntervalMs)
@@ -65,7 +65,7 @@ public sealed class BusyScriptResponder(IClock clock)
     }
 
     /// <summary>Whether the session has a reply that was written during the script's own keyspace message, such as to a blocking pop, and must wait for the disk or a majority. The disk and the replicas get that message's writes only when it has been handled, so the client must wait until then.</summary>
-    private static bool HasUnsafeOutput(ClientSession session, KeyspaceTurn turn) =>
+    private static bool HasUnsafeOutput(ClientSession session, KeyspaceWorkContext turn) =>
         session.Output.Length > 0
             && (turn.Commits.Quorum is { HoldsReplies: true } || (turn.Commits.Stream is { } stream && stream.HoldsReplies(isAfterWrite: true)));
 }

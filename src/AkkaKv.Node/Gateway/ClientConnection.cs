@@ -21,7 +21,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     private const int RequestsPerClockRead = 64;
 
     private readonly ClientContext _context;
-    private KeyspaceTurn? _turn;
+    private KeyspaceWorkContext? _turn;
     private ClientSession? _session;
     private OutputLimitGuard _output;
     private bool _sendsAtEnd;
@@ -54,7 +54,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     public event Action? Drained;
 
     /// <inheritdoc/>
-    public ConnectionBuffers Buffers
+    public ConnectionBufferSizes Buffers
     {
         get
         {
@@ -80,7 +80,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     }
 
     /// <summary>Begins the client's session, unless the session has begun already. Called inside the keyspace actor.</summary>
-    public void BeginIfAnnounced(KeyspaceTurn turn)
+    public void BeginIfAnnounced(KeyspaceWorkContext turn)
     {
         if (_context.Desk.TakeAnnounced(this))
         {
@@ -89,7 +89,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     }
 
     /// <summary>Begins the client's session. Called inside the keyspace actor.</summary>
-    public void Begin(KeyspaceTurn turn)
+    public void Begin(KeyspaceWorkContext turn)
     {
         _turn = turn;
         _session = turn.Engine.Connect(this, UnixAddress ?? RemoteEndPoint.ToString(), UnixAddress ?? LocalEndPoint.ToString(), turn.NowMs);
@@ -99,7 +99,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     }
 
     /// <summary>Answers the client's waiting request batch, if any, from inside a long-running script. Called inside the keyspace actor.</summary>
-    public void AnswerWhileBusy(KeyspaceTurn turn)
+    public void AnswerWhileBusy(KeyspaceWorkContext turn)
     {
         Deferred.End();
 
@@ -171,7 +171,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         return true;
     }
 
-    /// <summary>Sends the replies that were deferred until the whole group of request batches had run. The lease may have ended during another client's command; see <see cref="KeyspaceTurn.MayAnswer"/>.</summary>
+    /// <summary>Sends the replies that were deferred until the whole group of request batches had run. The lease may have ended during another client's command; see <see cref="KeyspaceWorkContext.MayAnswer"/>.</summary>
     public void SendDeferred(bool needsLease)
     {
         if (needsLease && !_turn!.MayAnswerLate() && !TryFailWithoutLease(Enqueued))
@@ -283,12 +283,12 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     }
 
     /// <summary>Whether the session's output may be sent. If the lease has expired since the writes were executed, the replies may be sent only as errors; see <see cref="UnknownOutcomePolicy"/>.</summary>
-    public bool MayAnswer(KeyspaceTurn turn) => turn.MayAnswer() || TryFailWithoutLease(Session.Output);
+    public bool MayAnswer(KeyspaceWorkContext turn) => turn.MayAnswer() || TryFailWithoutLease(Session.Output);
 
     private bool TryFailWithoutLease(OutputBuffer replies) => UnknownOutcomePolicy.TryFailWithoutLease(Session, replies);
 
     /// <summary>Ends the client's session. Called inside the keyspace actor.</summary>
-    public void End(KeyspaceTurn turn)
+    public void End(KeyspaceWorkContext turn)
     {
         DropLarge();
         if (_session is not null)
@@ -387,7 +387,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     }
 
     /// <summary>Whether the client's unsent output still exceeds its soft limit. Disconnects the client if that has lasted too long. Called inside the keyspace actor.</summary>
-    public bool IsStillLagging(KeyspaceTurn turn)
+    public bool IsStillLagging(KeyspaceWorkContext turn)
     {
         if (IsClosed || Session.Kind != SessionKind.Normal)
         {
@@ -403,7 +403,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         return !IsClosed && OutputLimitGuard.IsBeyondSoftLimit(limit, unsent);
     }
 
-    private void CloseForOutput(KeyspaceTurn turn)
+    private void CloseForOutput(KeyspaceWorkContext turn)
     {
         turn.Engine.Statistics.OutputLimitDisconnections++;
         turn.Engine.Server.Log(3,
@@ -452,7 +452,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         Close();
     }
 
-    void IKeyspaceWork.Execute(KeyspaceTurn turn)
+    void IKeyspaceWork.Execute(KeyspaceWorkContext turn)
     {
         if (IsClosed || !TryTakeBatch())
         {
@@ -468,7 +468,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         _executedFrom = -1;
     }
 
-    private void ExecuteBatch(KeyspaceTurn turn)
+    private void ExecuteBatch(KeyspaceWorkContext turn)
     {
         var session = Session;
         var (first, lookAheadAt) = (NextRequest, NextRequest);
@@ -555,7 +555,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     /// <summary>
     /// Sends the replies so far of a batch that continues later. Returns false if the connection was closed instead, because the lease has expired.
     /// </summary>
-    private bool TryAnswerSoFar(KeyspaceTurn turn, long before)
+    private bool TryAnswerSoFar(KeyspaceWorkContext turn, long before)
     {
         if (!MayAnswer(turn))
         {

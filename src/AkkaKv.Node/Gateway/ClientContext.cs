@@ -12,4 +12,4 @@ namespace AkkaKv.Node.Gateway;
 /// <param name="Workers">The worker threads that announce new connections to the keyspace.</param>
 /// <param name="Round">Groups request batches that arrive at the same time.</param>
 internal sealed record ClientContext(
-    IMailbox Keyspace, IMailbox Gateway, TrafficCounters Traffic, BusyScriptResponder Desk, IClock Clock, IWorkers Workers, RequestRound Round);
+    IMailbox Keyspace, IMailbox Gateway, TrafficCounters Traffic, BusyScriptResponder Desk, IClock Clock, IWorkers Workers, RequestBatchGroup Round);

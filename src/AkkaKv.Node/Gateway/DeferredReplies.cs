@@ -3,7 +3,7 @@ using AkkaKv.Node.DataNode;
 namespace AkkaKv.Node.Gateway;
 
 /// <summary>
-/// The connections whose replies have passed all checks and are queued to be sent at the end of the <see cref="RequestRound"/>. They are sent earlier before
+/// The connections whose replies have passed all checks and are queued to be sent at the end of the <see cref="RequestBatchGroup"/>. They are sent earlier before
 /// any other client output and before the engine closes a connection, so the order on the wire is the order of execution. Used by the keyspace.
 /// </summary>
 internal sealed class DeferredReplies
@@ -61,7 +61,7 @@ internal sealed class DeferredReplies
     }
 
     /// <summary>Sends all deferred replies like <see cref="End()"/>, but an exception on one connection does not leave the other connections waiting.</summary>
-    public void End(ITurnRunner turns)
+    public void End(IKeyspaceWorkRunner turns)
     {
         do
         {

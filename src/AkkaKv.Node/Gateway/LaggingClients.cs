@@ -12,7 +12,7 @@ internal sealed class LaggingClients
     public void Add(ClientConnection client) => _clients.Add(client);
 
     /// <summary>Tracks all clients after the output buffer limits have changed, because any client may now exceed its limit.</summary>
-    public void AddAll(KeyspaceTurn turn)
+    public void AddAll(KeyspaceWorkContext turn)
     {
         foreach (var session in turn.Engine.Sessions.All)
         {
@@ -26,7 +26,7 @@ internal sealed class LaggingClients
     /// <summary>
     /// Disconnects clients that have exceeded the soft limit for too long, and stops tracking those that have caught up. Called several times a second.
     /// </summary>
-    public void Cron(KeyspaceTurn turn)
+    public void Cron(KeyspaceWorkContext turn)
     {
         if (_clients.Count == 0)
         {

@@ -20,7 +20,7 @@ internal sealed class ClusterRecordKeeper
     private readonly ClusterHistoryEvidence? _witness;
     private readonly ClusterIdChoice? _choice;
     private readonly bool _hasShards;
-    private readonly ITurnScheduler _turns;
+    private readonly IActorWorkScheduler _turns;
     private readonly ILog _log;
     private ClusterRecord _durable;
     private bool _isWriting;
@@ -30,7 +30,7 @@ internal sealed class ClusterRecordKeeper
 
     /// <summary>Reads the process's cluster record from its directory.</summary>
     /// <exception cref="Composition.NodeStartException">The file cluster.json is damaged or cannot be read.</exception>
-    public ClusterRecordKeeper(NodeSettings settings, ITurnScheduler turns, Machine machine, ILog log)
+    public ClusterRecordKeeper(NodeSettings settings, IActorWorkScheduler turns, Machine machine, ILog log)
     {
         (_turns, _machine, _log) = (turns, machine, log);
         _file = new ClusterRecordFile(machine.Disk, settings.StateDirectory);

@@ -28,7 +28,7 @@ internal sealed record OtherClusterNodes(ImmutableHashSet<HostPort> Addresses)
 internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVersion, OtherClusterNodes Foreign) : IKeyspaceWork
 {
     /// <inheritdoc/>
-    public void Execute(KeyspaceTurn turn)
+    public void Execute(KeyspaceWorkContext turn)
     {
         ((ReplicationController)turn.Engine.Replication).ClusterId = ClusterId;
         if (turn.Engine.Cluster is { } cluster)

@@ -28,7 +28,7 @@ internal interface INodeActors
     void WarmUp();
 
     /// <summary>Waits until the sentinels allow the node to stop. The wait takes time only if the sentinels assign the shards.</summary>
-    void AskToLeave(Action<LeaveVerdict> answered);
+    void AskToLeave(Action<NodeStopDecision> answered);
 
     /// <summary>Asks whether the node is a master with a replica that could take over.</summary>
     void FindSuccessor(Action<bool> answered);

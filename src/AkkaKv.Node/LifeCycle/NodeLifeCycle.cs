@@ -144,7 +144,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
         parts.AskToLeave(verdict =>
         {
             // The keyspace has given up its shard, so record that even if a forced stop has meanwhile replaced the stop that the signal began.
-            if (verdict == LeaveVerdict.GoAndRelease)
+            if (verdict == NodeStopDecision.GoAndRelease)
             {
                 _outcome = _outcome with { AssignmentChange = new AssignmentChange(null) };
             }

@@ -160,6 +160,6 @@ internal sealed class ImportRequest
 
     private sealed record SourceReplyReceived(ImportRequest Request, Action<RespOutcome> Handler, RespOutcome Outcome) : IKeyspaceWork
     {
-        public void Execute(KeyspaceTurn turn) => Request.OnAnswered(Handler, Outcome);
+        public void Execute(KeyspaceWorkContext turn) => Request.OnAnswered(Handler, Outcome);
     }
 }

@@ -25,7 +25,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
 
     private string? _probeKey;
     private long _answered;
-    private SlotDump? _dump;
+    private SnapshotCommandDump? _dump;
     private SlotMoveStream? _stream;
     private long _sentCommands;
     private long _streamed;
@@ -132,7 +132,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
 
         // In import-mode, the server being copied may still extend the TTL of a key that has expired here.
         var expiredAtMs = host.Engine.Settings.ImportMode ? long.MinValue : host.NowMs;
-        _dump = new SlotDump(snapshot, key => isMoving[KeySlot.Of(key)], expiredAtMs, host.Machine.Clock, host.Machine.Workers)
+        _dump = new SnapshotCommandDump(snapshot, key => isMoving[KeySlot.Of(key)], expiredAtMs, host.Machine.Clock, host.Machine.Workers)
         {
             GathersStrings = gathersStrings,
             CountsUses = host.Engine.Settings.MaxMemoryPolicy.CountsUses,
@@ -246,7 +246,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     /// </summary>
     private void SendIndexes()
     {
-        var indexes = IndexSet.Of(host.Engine.Indexes.GetDefinitionRequests());
+        var indexes = IndexDefinitionSet.Of(host.Engine.Indexes.GetDefinitionRequests());
         if (indexes.Count == 0 && !_hasSentIndexes)
         {
             return;
@@ -284,9 +284,9 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     }
 
     /// <summary>Frees a snapshot that is no longer needed, in small steps between other keyspace messages.</summary>
-    private sealed record FreeSnapshot(SlotDump Dump, SlotMoveServices Host) : IKeyspaceWork, IThreadPoolWorkItem
+    private sealed record FreeSnapshot(SnapshotCommandDump Dump, SlotMoveServices Host) : IKeyspaceWork, IThreadPoolWorkItem
     {
-        public void Execute(KeyspaceTurn turn)
+        public void Execute(KeyspaceWorkContext turn)
         {
             if (!Dump.Clear())
             {

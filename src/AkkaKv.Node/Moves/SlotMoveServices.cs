@@ -11,7 +11,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Moves;
 
 /// <summary>The node's services that slot moves use.</summary>
-internal sealed class SlotMoveServices(DataNodeContext context, CommandEngine engine, ReplicationController replication, WriteStreams streams)
+internal sealed class SlotMoveServices(DataNodeContext context, CommandEngine engine, ReplicationController replication, WritePropagationTargets streams)
 {
     public Machine Machine => context.Machine;
 
@@ -28,7 +28,7 @@ internal sealed class SlotMoveServices(DataNodeContext context, CommandEngine en
     public ClusterState Cluster => engine.Cluster!;
 
     /// <summary>The streams that receive the node's propagated writes.</summary>
-    public WriteStreams Streams => streams;
+    public WritePropagationTargets Streams => streams;
 
     /// <summary>This node's membership in the write quorum of its shard.</summary>
     public ShardQuorum Quorum => replication.Quorum;

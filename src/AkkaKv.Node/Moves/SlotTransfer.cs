@@ -24,7 +24,7 @@ internal sealed class SlotTransfer
     private readonly long _startedAt;
     private readonly ExportState _state;
     private readonly SourceMasterTermGuard _term = new();
-    private readonly StateAcrossAttempts _history = new();
+    private readonly SlotMoveRetryState _history = new();
     private readonly SlotChangeRequester _sentinels;
     private readonly TransferPacer _pacer;
     private TransferAttempt? _attempt;
@@ -322,6 +322,6 @@ internal sealed class SlotTransfer
 
     private sealed record TargetConnectResult(SlotTransfer Transfer, ConnectResult Result) : IKeyspaceWork
     {
-        public void Execute(KeyspaceTurn turn) => Transfer.OnConnected(Result);
+        public void Execute(KeyspaceWorkContext turn) => Transfer.OnConnected(Result);
     }
 }

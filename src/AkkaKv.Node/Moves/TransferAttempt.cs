@@ -21,7 +21,7 @@ internal sealed class TransferAttempt
     private readonly SlotMoveServices _host;
     private readonly SlotMove _move;
     private readonly ExportState _state;
-    private readonly StateAcrossAttempts _history;
+    private readonly SlotMoveRetryState _history;
     private readonly TransferPacer _pacer;
     private readonly SlotMoveSender _feed;
     private MoveTargetInfo _target = new(RoomBytes: null, HasQuorum: false);
@@ -31,7 +31,7 @@ internal sealed class TransferAttempt
     private bool _isClosed;
 
     /// <summary>Logs in at the slot move's target and asks the target to begin the import.</summary>
-    public TransferAttempt(SlotMoveServices host, SlotMove move, MoveLink link, ExportState state, StateAcrossAttempts history, TransferPacer pacer)
+    public TransferAttempt(SlotMoveServices host, SlotMove move, MoveLink link, ExportState state, SlotMoveRetryState history, TransferPacer pacer)
     {
         (_host, _move, _state, _history, _pacer) = (host, move, state, history, pacer);
         _feed = new SlotMoveSender(host, move, link);

@@ -57,7 +57,7 @@ internal sealed class TransferPacer(SlotMoveServices host, ExportState state, Ac
 
     void IThreadPoolWorkItem.Execute() => Post();
 
-    void IKeyspaceWork.Execute(KeyspaceTurn turn)
+    void IKeyspaceWork.Execute(KeyspaceWorkContext turn)
     {
         var commands = host.Engine.Statistics.CommandsProcessed;
         (_rests, _commandsSeen) = (state.Stage is ExportStage.Measuring or ExportStage.Copying && commands != _commandsSeen, commands);

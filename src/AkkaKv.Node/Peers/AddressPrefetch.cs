@@ -11,7 +11,7 @@ namespace AkkaKv.Node.Peers;
 /// <param name="members">The other nodes of the cluster.</param>
 /// <param name="rejoin">Holds the node's view of the shards.</param>
 /// <param name="machine">The node's clock and network.</param>
-internal sealed class AddressPrefetch(NodeAnnouncement self, LocalRoles local, ClusterNodes members, RejoinState rejoin, Machine machine)
+internal sealed class AddressPrefetch(NodeAnnouncement self, LocalRoleMailboxes local, ClusterNodes members, RejoinState rejoin, Machine machine)
 {
     private const long IntervalMs = 30_000;
 

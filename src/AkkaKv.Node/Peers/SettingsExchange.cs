@@ -12,7 +12,7 @@ namespace AkkaKv.Node.Peers;
 /// <see cref="ClusterSettingsWait"/>.
 /// </summary>
 internal sealed class SettingsExchange(
-    IMailbox keyspace, NodeAnnouncer announcer, ClusterNodes members, NodeMessenger messenger, RejoinState rejoin, ITurnScheduler turns, Machine machine)
+    IMailbox keyspace, NodeAnnouncer announcer, ClusterNodes members, NodeMessenger messenger, RejoinState rejoin, IActorWorkScheduler turns, Machine machine)
 {
     /// <summary>
     /// The number of nodes asked for the cluster's settings at a time. Only masters answer, and this node does not know which members are masters.
@@ -49,7 +49,7 @@ internal sealed class SettingsExchange(
 
     private sealed record CheckSettingsNeeded(IClock Clock, Action WhenWanted) : IKeyspaceWork
     {
-        public void Execute(KeyspaceTurn turn)
+        public void Execute(KeyspaceWorkContext turn)
         {
             if (turn.Engine.Cluster?.SettingsWait?.Poll(turn.Engine, Clock.MonotonicMs) == true)
             {
@@ -63,7 +63,7 @@ internal sealed class SettingsExchange(
     /// </summary>
     private sealed record ServeSettings(IMailbox Asker) : IKeyspaceWork
     {
-        public void Execute(KeyspaceTurn turn)
+        public void Execute(KeyspaceWorkContext turn)
         {
             if (ClusterSettingsWait.IsSource(turn.Engine) && !turn.Engine.Replication.IsFenced)
             {
@@ -74,6 +74,6 @@ internal sealed class SettingsExchange(
 
     private sealed record ApplySettings(SettingsUpdate Told) : IKeyspaceWork
     {
-        public void Execute(KeyspaceTurn turn) => turn.Engine.Cluster?.SettingsWait?.Receive(turn.Engine, Told.Requests, turn.NowMs);
+        public void Execute(KeyspaceWorkContext turn) => turn.Engine.Cluster?.SettingsWait?.Receive(turn.Engine, Told.Requests, turn.NowMs);
     }
 }

@@ -12,7 +12,7 @@ namespace AkkaKv.Node.Placement;
 /// to give up.
 /// </summary>
 internal sealed class NodeDeparture(
-    NodeSettings settings, TimeSpan timeout, SentinelRefs sentinels, IClusterLinks links, IMailbox keyspace, ITurnScheduler turns, Machine machine, ILog log)
+    NodeSettings settings, TimeSpan timeout, SentinelRefs sentinels, IClusterLinks links, IMailbox keyspace, IActorWorkScheduler turns, Machine machine, ILog log)
 {
     /// <summary>A wait shorter than this is not logged, because a sentinel always waits briefly to learn which other nodes are stopping.</summary>
     private const long GatherMs = 2_000;
@@ -42,7 +42,7 @@ internal sealed class NodeDeparture(
         var wait = _wait = new StopPermissionWait(ask.SinceMs, (long)timeout.TotalMilliseconds, Now);
         if (settings.IsSpare || timeout == TimeSpan.Zero)
         {
-            asker.Post(LeaveVerdict.Go);
+            asker.Post(NodeStopDecision.Go);
             return;
         }
 
@@ -51,7 +51,7 @@ internal sealed class NodeDeparture(
     }
 
     /// <summary>Ends the wait for permission, and lets the node stop.</summary>
-    public void End(LeaveVerdict verdict)
+    public void End(NodeStopDecision verdict)
     {
         turns.CancelTimer(nameof(NodeDeparture));
         _asker?.Post(verdict);
@@ -63,7 +63,7 @@ internal sealed class NodeDeparture(
     {
         if (_wait is null && asked.ShardName != settings.Replication.MasterName)
         {
-            asker.Post(new LeavePermissionResponse(LeaveVerdict.Stay));
+            asker.Post(new LeavePermissionResponse(NodeStopDecision.Stay));
         }
     }
 
@@ -71,7 +71,7 @@ internal sealed class NodeDeparture(
     public void OnDataNodeAnswered() => _wait?.HearOtherShard(Now);
 
     /// <summary>Handles a sentinel's verdict on whether this node may stop.</summary>
-    public void OnSentinelAnswered(LeaveVerdict verdict)
+    public void OnSentinelAnswered(NodeStopDecision verdict)
     {
         if (_wait is not { } wait)
         {
@@ -79,12 +79,12 @@ internal sealed class NodeDeparture(
         }
 
         wait.HearSentinel(Now);
-        if (verdict == LeaveVerdict.GoAndRelease)
+        if (verdict == NodeStopDecision.GoAndRelease)
         {
             // The keyspace must confirm that nothing is lost; ShardAssignment gets its answer.
             keyspace.Post(new ReleaseAssignment(IsByOperator: false));
         }
-        else if (verdict != LeaveVerdict.Stay)
+        else if (verdict != NodeStopDecision.Stay)
         {
             End(verdict);
         }
@@ -104,7 +104,7 @@ internal sealed class NodeDeparture(
                 ? "This node stops and keeps its shard assignment and its files: no sentinel answers, and no other shard keeps running"
                 : "This node stops before other nodes have taken over its shard's data: akkakv.leave-timeout is over. "
                     + "Start it again, or another one with its files");
-            End(LeaveVerdict.Go);
+            End(NodeStopDecision.Go);
             return;
         }
 

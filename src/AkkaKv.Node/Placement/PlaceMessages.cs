@@ -13,7 +13,7 @@ internal sealed record OperatorAssignment(ShardAssignmentNotice Assignment);
 internal sealed record VerifiedAssignment(ShardAssignmentNotice Assignment);
 
 /// <summary>
-/// Asks whether a stopping node may leave. Answered with a <see cref="LeaveVerdict"/> once it may; never with <see cref="LeaveVerdict.Stay"/>.
+/// Asks whether a stopping node may leave. Answered with a <see cref="NodeStopDecision"/> once it may; never with <see cref="NodeStopDecision.Stay"/>.
 /// </summary>
 /// <param name="SinceMs">When the stop was requested, by <see cref="IClock.MonotonicMs"/>.</param>
 internal sealed record AwaitLeavePermission(long SinceMs);

@@ -14,7 +14,7 @@ namespace AkkaKv.Node.Placement;
 /// </param>
 /// <param name="turns">The actor's timers.</param>
 /// <param name="changed">Restarts the node with its new assignment.</param>
-internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMailbox keyspace, ITurnScheduler turns, Action<AssignmentChange> changed)
+internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMailbox keyspace, IActorWorkScheduler turns, Action<AssignmentChange> changed)
 {
     /// <summary>Time for the user to get the command's reply before the node restarts.</summary>
     private static readonly TimeSpan ReplyTime = TimeSpan.FromMilliseconds(200);
@@ -39,7 +39,7 @@ internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMa
     {
         if (answer.IsDone && departure.IsWaiting)
         {
-            departure.End(LeaveVerdict.GoAndRelease);
+            departure.End(NodeStopDecision.GoAndRelease);
         }
         else if (answer.IsDone && _assignment is { } told)
         {

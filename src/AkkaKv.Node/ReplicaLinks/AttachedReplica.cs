@@ -3,7 +3,7 @@ using AkkaKv.Network;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>A replica and the actor that sends it the replication stream. Used only inside the keyspace actor.</summary>
-internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
+internal sealed class AttachedReplica(SharedReplicaLinkState feed, IReplicaMailbox actor)
 {
     /// <summary>
     /// The most stream bytes that a socket thread sends to a replica itself, which takes about as long as waking the replica's actor. The actor sends larger
@@ -14,7 +14,7 @@ internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
     private Action? _send;
     private int _isSendPlanned;
 
-    public ReplicaFeed Feed => feed;
+    public SharedReplicaLinkState Feed => feed;
 
     public IReplicaMailbox Actor => actor;
 

@@ -124,7 +124,7 @@ internal sealed class AttachedReplicas
         }
 
         var name = Name(session);
-        var dialect = ReplicaDialect.Of(handshake);
+        var dialect = ReplicaCapabilityProbe.Of(handshake);
         if (Refusal(name, handshake, dialect, asked, offset) is { } refusal && !isTakeover)
         {
             session.Reply.Error(refusal);
@@ -140,14 +140,14 @@ internal sealed class AttachedReplicas
         }
 
         session.Kind = SessionKind.Replica;
-        var feed = new ReplicaFeed(
+        var feed = new SharedReplicaLinkState(
             session.Id, connection, new ReplicaSession(handshake, isOldForm, Settings), _context.Machine.Random.NextHex(40), Traffic)
         {
             Name = name,
-            Dialect = dialect ?? ReplicaDialect.Guess(handshake, AssumesNewestRedis),
+            Dialect = dialect ?? ReplicaCapabilityProbe.Guess(handshake, AssumesNewestRedis),
         };
         var actor = _context.Actors.StartReplica(
-            ActorName(connection.RemoteEndPoint, session.Id), shell => new ReplicaFeeder(feed, this, _directory, _context, shell));
+            ActorName(connection.RemoteEndPoint, session.Id), shell => new ReplicationStreamSender(feed, this, _directory, _context, shell));
         var replica = new AttachedReplica(feed, actor);
         _replicas.Add(session.Id, replica);
         WasObserved |= handshake.IsObserver;
@@ -171,7 +171,7 @@ internal sealed class AttachedReplicas
     /// <param name="feed">The state of the Redis replica that was probed.</param>
     /// <param name="dialect">The commands and data types that the replica supports; null if the replica did not answer.</param>
     /// <param name="request">The PSYNC request that waited until the replica's supported commands were known.</param>
-    public void BeginInDialect(ReplicaFeed feed, Dialect? dialect, PendingPsync request)
+    public void BeginInDialect(SharedReplicaLinkState feed, Dialect? dialect, PendingPsync request)
     {
         if (Find(feed.Number) is not { } replica)
         {
@@ -212,7 +212,7 @@ internal sealed class AttachedReplicas
     public AttachedReplica? Find(long number) => _replicas.GetValueOrDefault(number);
 
     /// <summary>The queue in which a replica or observer gets its snapshot.</summary>
-    public FullSyncCoordinator SyncsOf(ReplicaFeed feed) => feed.Session.Handshake.IsObserver ? ObserverSyncs : FullSyncs;
+    public FullSyncCoordinator SyncsOf(SharedReplicaLinkState feed) => feed.Session.Handshake.IsObserver ? ObserverSyncs : FullSyncs;
 
     /// <summary>Handles REPLCONF ACK, by which a replica confirms a replication offset.</summary>
     public void Acknowledge(ClientSession session, long offset)
@@ -239,7 +239,7 @@ internal sealed class AttachedReplicas
     public void AcknowledgeFsync(ClientSession session, long offset) => Roster.AcknowledgeFsync(session.Id, offset);
 
     /// <summary>Updates a replica's state for INFO, and logs when it goes online.</summary>
-    public void ChangeState(ReplicaFeed feed, ReplicaState state)
+    public void ChangeState(SharedReplicaLinkState feed, ReplicaState state)
     {
         Roster.Change(feed.Number, state, Now);
         if (state == ReplicaState.Online)
@@ -281,7 +281,7 @@ internal sealed class AttachedReplicas
     }
 
     /// <summary>Releases a replica's cursor on the replication stream after the replica's actor has stopped.</summary>
-    public void Release(ReplicaFeed feed)
+    public void Release(SharedReplicaLinkState feed)
     {
         if (feed.Cursor is { } cursor)
         {
@@ -346,7 +346,7 @@ internal sealed class AttachedReplicas
     private SyncDecision Decide(string name, ReplicaHandshake handshake, Dialect dialect, ReplicationId asked, long offset) =>
         Refusals.Decide(name, dialect, handshake.Decide(_history.Decide(asked, offset), SeedMark));
 
-    private void AskForDialect(ReplicaFeed feed, ReplicationId asked, long offset, bool isTakeover)
+    private void AskForDialect(SharedReplicaLinkState feed, ReplicationId asked, long offset, bool isTakeover)
     {
         var (handshake, request) = (feed.Session.Handshake, new PendingPsync(asked, offset, isTakeover));
         var host = SourceAddress(feed.Connection);
@@ -359,9 +359,9 @@ internal sealed class AttachedReplicas
         }
 
         var tls = feed.Connection.IsTls ? Access?.Tls : null;
-        ReplicaDialect.Ask(
+        ReplicaCapabilityProbe.Ask(
             _context.Machine, host, handshake.ListeningPort, tls,
-            dialect => _context.Actors.Keyspace.Post(new ReplicaKeyspaceWork.DialectProbeFinished(this, feed, dialect, request)));
+            dialect => _context.Actors.Keyspace.Post(new ReplicaKeyspaceWork.CapabilityProbeFinished(this, feed, dialect, request)));
     }
 
     private void Serve(AttachedReplica replica, ReplicationId asked, long offset)

@@ -17,7 +17,7 @@ internal sealed class FollowedMaster
     private readonly IMailbox _upstream;
 
     private UpstreamSettings? _settings;
-    private UpstreamView? _view;
+    private MasterLinkStatus? _view;
     private int _generation;
     private int _viewGeneration;
 
@@ -147,7 +147,7 @@ internal sealed class FollowedMaster
     }
 
     /// <summary>The link to the master as INFO shows it; null if this node is a master.</summary>
-    public UpstreamView? View()
+    public MasterLinkStatus? View()
     {
         if (_settings is null)
         {
@@ -157,7 +157,7 @@ internal sealed class FollowedMaster
         var shown = Volatile.Read(ref _view);
         var view = Volatile.Read(ref _viewGeneration) == _generation && shown is not null
             ? shown
-            : new UpstreamView(_settings.Host, _settings.Port, UpstreamState.Waiting, null, null, null);
+            : new MasterLinkStatus(_settings.Host, _settings.Port, UpstreamState.Waiting, null, null, null);
 
         // The keyspace decides whether the link is up, because only it knows when its data match the master's.
         if (IsLinkUp)
@@ -169,7 +169,7 @@ internal sealed class FollowedMaster
     }
 
     /// <summary>Stores the link's state for INFO. Called by the link's actor.</summary>
-    public void PublishView(int generation, UpstreamView view)
+    public void PublishView(int generation, MasterLinkStatus view)
     {
         Volatile.Write(ref _view, view);
         Volatile.Write(ref _viewGeneration, generation);

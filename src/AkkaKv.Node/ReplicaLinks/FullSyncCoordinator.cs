@@ -26,7 +26,7 @@ internal sealed class FullSyncCoordinator(
     private long Now => context.MonotonicMs;
 
     /// <summary>Queues a replica for a full resynchronisation. It gets a snapshot of its own if it needs the length in advance (it does not support the EOF marker) or wants only a part of the data.</summary>
-    public void Ask(ReplicaFeed feed)
+    public void Ask(SharedReplicaLinkState feed)
     {
         var handshake = feed.Session.Handshake;
         _queue.Ask(
@@ -35,7 +35,7 @@ internal sealed class FullSyncCoordinator(
     }
 
     /// <summary>Called when a replica can take the next piece of its snapshot.</summary>
-    public void Ready(ReplicaFeed feed)
+    public void Ready(SharedReplicaLinkState feed)
     {
         _queue.Ready(Now, feed.Number, _outbox);
         Perform();

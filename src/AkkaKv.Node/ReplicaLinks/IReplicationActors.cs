@@ -10,7 +10,7 @@ internal interface IReplicationActors
     IMailbox StartUpstream(Func<ILinkActor, UpstreamClient> createCore);
 
     /// <summary>Starts the actor that feeds a replica.</summary>
-    IReplicaMailbox StartReplica(string name, Func<ILinkActor, ReplicaFeeder> createCore);
+    IReplicaMailbox StartReplica(string name, Func<ILinkActor, ReplicationStreamSender> createCore);
 }
 
 /// <summary>The actor that feeds a replica, as the keyspace sees it.</summary>

@@ -20,7 +20,7 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     /// <param name="feed">The state of the disconnected replica.</param>
     /// <param name="obstacle">The key that the replica cannot store.</param>
     /// <param name="streamEnd">The offset that the replica cannot get beyond; null if the key was in its snapshot.</param>
-    public void Disconnected(ReplicaFeed feed, IncompatibleKey obstacle, long? streamEnd)
+    public void Disconnected(SharedReplicaLinkState feed, IncompatibleKey obstacle, long? streamEnd)
     {
         var incident = Note(feed.Name, feed.Dialect, obstacle);
         if (streamEnd is { } end)
@@ -34,7 +34,7 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     }
 
     /// <summary>Logs that a Redis replica could not be probed for the commands that it supports. A refused replica reconnects every second, so this is logged only as often as its refusal.</summary>
-    public void LogAssumedDialect(ReplicaFeed feed)
+    public void LogAssumedDialect(SharedReplicaLinkState feed)
     {
         if (_incidents.TryGetValue((feed.Name, feed.Dialect), out var incident) && Now - incident.SaidAtMs < LineIntervalMs)
         {
@@ -50,7 +50,7 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     }
 
     /// <summary>Records that a snapshot has begun for a replica that may be incompatible.</summary>
-    public void SnapshotBegins(ReplicaFeed feed)
+    public void SnapshotBegins(SharedReplicaLinkState feed)
     {
         if (_incidents.TryGetValue((feed.Name, feed.Dialect), out var incident) && Now - incident.NotedAtMs <= ForgetAfterMs)
         {
@@ -136,7 +136,7 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     private static bool Has(Database database, IncompatibleKey key)
     {
         var entry = database.Find(key.Key);
-        return entry.Exists && Dialects.FeatureOf(entry) == key.Feature;
+        return entry.Exists && DialectCapabilities.FeatureOf(entry) == key.Feature;
     }
 
     private ReplicaRejection Note(string replica, Dialect dialect, IncompatibleKey obstacle)

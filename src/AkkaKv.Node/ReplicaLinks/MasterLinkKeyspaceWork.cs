@@ -10,36 +10,36 @@ internal abstract class MasterLinkKeyspaceWork(FollowedMaster master, int genera
 
     protected int Generation { get; } = generation;
 
-    public abstract void Execute(KeyspaceTurn turn);
+    public abstract void Execute(KeyspaceWorkContext turn);
 
     /// <summary>Asks for the position to resync from, after all earlier messages have been handled.</summary>
     internal sealed class ResyncPositionRequest(FollowedMaster master, int generation) : MasterLinkKeyspaceWork(master, generation)
     {
-        public override void Execute(KeyspaceTurn turn) => Master.SendPosition(Generation);
+        public override void Execute(KeyspaceWorkContext turn) => Master.SendPosition(Generation);
     }
 
     /// <summary>The master has accepted a partial resynchronisation under this replication id.</summary>
     internal sealed class PartialResyncAccepted(FollowedMaster master, int generation, ReplicationId id) : MasterLinkKeyspaceWork(master, generation)
     {
-        public override void Execute(KeyspaceTurn turn) => Master.Continue(Generation, id);
+        public override void Execute(KeyspaceWorkContext turn) => Master.Continue(Generation, id);
     }
 
     /// <summary>Makes the master's loaded snapshot the node's data.</summary>
     internal sealed class InstallMasterSnapshot(FollowedMaster master, int generation, SnapshotLoad load) : MasterLinkKeyspaceWork(master, generation)
     {
-        public override void Execute(KeyspaceTurn turn) => Master.Adopt(Generation, load, turn.NowMs);
+        public override void Execute(KeyspaceWorkContext turn) => Master.Adopt(Generation, load, turn.NowMs);
     }
 
     /// <summary>Reports that a planned failover's target has taken over, or has refused.</summary>
     internal sealed class FailoverAnswered(FollowedMaster master, int generation, bool accepted) : MasterLinkKeyspaceWork(master, generation)
     {
-        public override void Execute(KeyspaceTurn turn) => Master.AnswerFailover(Generation, accepted);
+        public override void Execute(KeyspaceWorkContext turn) => Master.AnswerFailover(Generation, accepted);
     }
 
     /// <summary>The link to the master has gone up or down.</summary>
     internal sealed class MasterLinkStateChanged(FollowedMaster master, int generation, bool isUp) : MasterLinkKeyspaceWork(master, generation)
     {
-        public override void Execute(KeyspaceTurn turn) => Master.ChangeLink(Generation, isUp, turn.NowMs);
+        public override void Execute(KeyspaceWorkContext turn) => Master.ChangeLink(Generation, isUp, turn.NowMs);
     }
 }
 
@@ -56,5 +56,5 @@ internal sealed class MasterCommandBatch(FollowedMaster master, int generation, 
 
     public MasterConnection Connection => connection;
 
-    public void Execute(KeyspaceTurn turn) => master.Apply(this, turn.NowMs);
+    public void Execute(KeyspaceWorkContext turn) => master.Apply(this, turn.NowMs);
 }

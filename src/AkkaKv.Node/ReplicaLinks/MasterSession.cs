@@ -33,7 +33,7 @@ internal sealed class MasterSession(
     public bool IsFromRedis8 { get; set; }
 
     /// <inheritdoc/>
-    public ConnectionBuffers Buffers => default;
+    public ConnectionBufferSizes Buffers => default;
 
     /// <summary>Restores the database that the stream had selected when the loaded data were saved.</summary>
     public void RestoreDatabase(int database)

@@ -28,7 +28,7 @@ internal sealed class NullReplicaConnection : IReplicaConnection, ISessionHost
     }
 
     /// <inheritdoc/>
-    public ConnectionBuffers Buffers => default;
+    public ConnectionBufferSizes Buffers => default;
 
     /// <inheritdoc/>
     public void CountMemoryIn(TrafficCounters other)

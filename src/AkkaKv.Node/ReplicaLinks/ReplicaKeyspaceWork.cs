@@ -10,43 +10,43 @@ internal abstract class ReplicaKeyspaceWork(AttachedReplicas replicas) : IKeyspa
 {
     protected AttachedReplicas Replicas { get; } = replicas;
 
-    public abstract void Execute(KeyspaceTurn turn);
+    public abstract void Execute(KeyspaceWorkContext turn);
 
     /// <summary>The replica's state, as INFO shows it, has changed.</summary>
-    internal sealed class ReplicaStateUpdate(AttachedReplicas replicas, ReplicaFeed feed, ReplicaState state) : ReplicaKeyspaceWork(replicas)
+    internal sealed class ReplicaStateUpdate(AttachedReplicas replicas, SharedReplicaLinkState feed, ReplicaState state) : ReplicaKeyspaceWork(replicas)
     {
-        public override void Execute(KeyspaceTurn turn) => Replicas.ChangeState(feed, state);
+        public override void Execute(KeyspaceWorkContext turn) => Replicas.ChangeState(feed, state);
     }
 
     /// <summary>Requests the next piece of a replica's snapshot, because the connection can take more.</summary>
-    internal sealed class SnapshotChunkRequest(AttachedReplicas replicas, ReplicaFeed feed) : ReplicaKeyspaceWork(replicas)
+    internal sealed class SnapshotChunkRequest(AttachedReplicas replicas, SharedReplicaLinkState feed) : ReplicaKeyspaceWork(replicas)
     {
-        public override void Execute(KeyspaceTurn turn) => Replicas.SyncsOf(feed).Ready(feed);
+        public override void Execute(KeyspaceWorkContext turn) => Replicas.SyncsOf(feed).Ready(feed);
     }
 
     /// <summary>Reports the result of probing which commands and data types a Redis replica supports.</summary>
-    internal sealed class DialectProbeFinished(AttachedReplicas replicas, ReplicaFeed feed, Dialect? dialect, PendingPsync request)
+    internal sealed class CapabilityProbeFinished(AttachedReplicas replicas, SharedReplicaLinkState feed, Dialect? dialect, PendingPsync request)
         : ReplicaKeyspaceWork(replicas)
     {
-        public override void Execute(KeyspaceTurn turn) => Replicas.BeginInDialect(feed, dialect, request);
+        public override void Execute(KeyspaceWorkContext turn) => Replicas.BeginInDialect(feed, dialect, request);
     }
 
     /// <summary>Reports the offset at which a replica's stream has ended, before a command that the replica would not understand.</summary>
-    internal sealed class UnsupportedCommandFound(AttachedReplicas replicas, ReplicaFeed feed, IncompatibleKey obstacle, long offset)
+    internal sealed class UnsupportedCommandFound(AttachedReplicas replicas, SharedReplicaLinkState feed, IncompatibleKey obstacle, long offset)
         : ReplicaKeyspaceWork(replicas)
     {
-        public override void Execute(KeyspaceTurn turn) => Replicas.Refusals.Disconnected(feed, obstacle, offset);
+        public override void Execute(KeyspaceWorkContext turn) => Replicas.Refusals.Disconnected(feed, obstacle, offset);
     }
 
     /// <summary>Continues the cleanup of an abandoned snapshot.</summary>
     internal sealed class ClearSnapshot(AttachedReplicas replicas, SnapshotDump snapshot) : ReplicaKeyspaceWork(replicas)
     {
-        public override void Execute(KeyspaceTurn turn) => Replicas.FullSyncs.Clear(snapshot);
+        public override void Execute(KeyspaceWorkContext turn) => Replicas.FullSyncs.Clear(snapshot);
     }
 
     /// <summary>Reports that a replica's actor has ended and no longer uses the state that it shares with the keyspace.</summary>
-    internal sealed class ReplicaActorStopped(AttachedReplicas replicas, ReplicaFeed feed) : ReplicaKeyspaceWork(replicas)
+    internal sealed class ReplicaActorStopped(AttachedReplicas replicas, SharedReplicaLinkState feed) : ReplicaKeyspaceWork(replicas)
     {
-        public override void Execute(KeyspaceTurn turn) => Replicas.Release(feed);
+        public override void Execute(KeyspaceWorkContext turn) => Replicas.Release(feed);
     }
 }

@@ -104,7 +104,7 @@ internal sealed class ReplicaRequests(
 
             if (session.Kind == SessionKind.Master)
             {
-                if (QuorumMark.TryRead(value) is { } mark)
+                if (QuorumEpochMarker.TryRead(value) is { } mark)
                 {
                     quorum.BeginMark(mark);
                 }

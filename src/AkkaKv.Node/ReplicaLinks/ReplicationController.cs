@@ -51,7 +51,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
             LagSoftMs: (long)output.SoftTime.TotalMilliseconds);
         var fullSync = new FullSyncSettings(DelayMs: (long)settings.Get(Setting.FullSyncDelay).TotalMilliseconds,
             ReplicasMax: settings.Get(Setting.FullSyncReplicas), KeptMax: output.HardBytes);
-        var upkeep = new StreamMaintenance((long)settings.Get(Setting.ReplPingPeriod).TotalMilliseconds);
+        var upkeep = new ReplicationStreamMaintenance((long)settings.Get(Setting.ReplPingPeriod).TotalMilliseconds);
         _guard = new ClusterIdGuard(context.Log) { ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "" };
         _history = new ReplicationHistory(new ReplicationBuffer { SizeMax = settings.Get(Setting.ReplBacklogSize) }, context.NewId());
         _access = new MasterConnectOptions(settings, inForce, tls, _guard, context.Machine.Random);

@@ -6,7 +6,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>Applies CONFIG SET to the parts of replication. Used only inside the keyspace actor.</summary>
 internal sealed class ReplicationParameters(
-    ReplicationHistory history, StreamMaintenance upkeep, AttachedReplicas replicas, FollowedMaster master, MasterConnectOptions access, ShardQuorum quorum)
+    ReplicationHistory history, ReplicationStreamMaintenance upkeep, AttachedReplicas replicas, FollowedMaster master, MasterConnectOptions access, ShardQuorum quorum)
 {
     /// <summary>Registers the CONFIG SET handlers of the replication settings.</summary>
     public void AddEffects(SettingEffects effects)

@@ -16,7 +16,7 @@ internal static class ReplicationReport
     /// <param name="failover">The state of a planned failover.</param>
     /// <param name="now">The current monotonic time in milliseconds.</param>
     public static ReplicationFacts Create(
-        ReplicationHistory history, AttachedReplicas replicas, UpstreamView? master, bool mayDiffer, WriteFence? fence, PlannedFailoverState failover, long now)
+        ReplicationHistory history, AttachedReplicas replicas, MasterLinkStatus? master, bool mayDiffer, WriteFence? fence, PlannedFailoverState failover, long now)
     {
         var place = ReplicationHistoryView.Of(history);
         return new ReplicationFacts
@@ -45,7 +45,7 @@ internal static class ReplicationReport
         };
     }
 
-    private static MasterLinkFacts MasterFacts(UpstreamView view, ReplicationHistoryView place, bool mayDiffer, long now) => new()
+    private static MasterLinkFacts MasterFacts(MasterLinkStatus view, ReplicationHistoryView place, bool mayDiffer, long now) => new()
     {
         Host = view.Host,
         Port = view.Port,

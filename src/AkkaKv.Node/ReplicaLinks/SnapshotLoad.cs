@@ -42,7 +42,7 @@ internal sealed class SnapshotLoad : IDisposable
     public IReadOnlyList<byte[]> FunctionLibraries => _loader.FunctionLibraries;
 
     /// <summary>The master's search indexes, once the snapshot is complete.</summary>
-    public IndexSet Indexes { get; private set; } = IndexSet.Empty;
+    public IndexDefinitionSet Indexes { get; private set; } = IndexDefinitionSet.Empty;
 
     /// <inheritdoc cref="StoreLoader.SkippedModules"/>
     public IReadOnlyList<string> SkippedModules => _loader.SkippedModules;
@@ -77,7 +77,7 @@ internal sealed class SnapshotLoad : IDisposable
         try
         {
             _reader.Complete();
-            Indexes = IndexSet.Of(_loader.Indexes);
+            Indexes = IndexDefinitionSet.Of(_loader.Indexes);
             return null;
         }
         catch (Exception error) when (error is RdbFormatException or NotSupportedException)

@@ -22,7 +22,7 @@ internal sealed class StreamCompatibilityFilter(Dialect dialect)
     private readonly byte[] _name = new byte[NewerSyntaxDetector.WordLengthMax];
     private readonly byte[] _word = new byte[NewerSyntaxDetector.WordLengthMax];
     private readonly byte[] _key = new byte[KeyLengthMax];
-    private readonly byte[] _head = new byte[Dialects.PayloadHeadLength];
+    private readonly byte[] _head = new byte[DialectCapabilities.PayloadHeadLength];
     private List<byte>? _libraries;
     private int _nameLength;
     private int _wordLength;
@@ -156,7 +156,7 @@ internal sealed class StreamCompatibilityFilter(Dialect dialect)
         var completesHead = offset < head.Length && offset + Keep(content, head[(int)offset..]) == head.Length;
         if (completesHead && !dialect.Reads(head))
         {
-            var feature = Dialects.FeatureOfPayload(head);
+            var feature = DialectCapabilities.FeatureOfPayload(head);
             Stop(feature, dialect.Holds(feature) ? $"RESTORE with RDB type {head[0]}" : null);
         }
         else if (versionAt >= 0 && versionAt < content.Length && !dialect.ReadsVersion(content[(int)versionAt]))

@@ -76,7 +76,7 @@ internal sealed class BackgroundSave : IKeyspaceWork
     }
 
     /// <inheritdoc/>
-    public void Execute(KeyspaceTurn turn)
+    public void Execute(KeyspaceWorkContext turn)
     {
         // If the save was abandoned while its message was queued, the message arrives twice.
         if (_isCleared)
@@ -113,7 +113,7 @@ internal sealed class BackgroundSave : IKeyspaceWork
 
     private sealed class WriteFinished(BackgroundSave save, string? error) : IKeyspaceWork
     {
-        public void Execute(KeyspaceTurn turn)
+        public void Execute(KeyspaceWorkContext turn)
         {
             // After an error the rest of the snapshot is useless.
             if (error is not null && !save._isAbandoned && !save._dump.IsComplete)

@@ -24,7 +24,7 @@ internal interface IDataLoad : IDisposable
     IReadOnlyList<byte[]> FunctionLibraries { get; }
 
     /// <summary>The search indexes defined in the loaded files.</summary>
-    IndexSet Indexes { get; }
+    IndexDefinitionSet Indexes { get; }
 
     /// <summary>The modules whose data were skipped.</summary>
     IReadOnlyList<string> SkippedModules { get; }

@@ -53,7 +53,7 @@ internal sealed class RdbFileLoad : IDataLoad
     public IReadOnlyList<byte[]> FunctionLibraries => _loader.FunctionLibraries;
 
     /// <inheritdoc/>
-    public IndexSet Indexes { get; private set; } = IndexSet.Empty;
+    public IndexDefinitionSet Indexes { get; private set; } = IndexDefinitionSet.Empty;
 
     /// <summary>The modules whose data were skipped.</summary>
     public IReadOnlyList<string> SkippedModules => _loader.SkippedModules;
@@ -96,7 +96,7 @@ internal sealed class RdbFileLoad : IDataLoad
             }
 
             _reader.Complete();
-            Indexes = IndexSet.Of(_loader.Indexes);
+            Indexes = IndexDefinitionSet.Of(_loader.Indexes);
             return null;
         }
         catch (RdbFormatException e)

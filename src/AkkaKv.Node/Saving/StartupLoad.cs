@@ -246,7 +246,7 @@ internal sealed class StartupLoad(
 
     private sealed class DamagedFilesMovedAside(StartupLoad startup, bool dropExpired) : IKeyspaceWork
     {
-        public void Execute(KeyspaceTurn turn)
+        public void Execute(KeyspaceWorkContext turn)
         {
             startup._load!.Dispose();
             (startup._load, startup._rdb) = (null, null);
@@ -256,6 +256,6 @@ internal sealed class StartupLoad(
 
     private sealed class DataLoadFinished(StartupLoad startup, string? error, TimeSpan elapsed) : IKeyspaceWork
     {
-        public void Execute(KeyspaceTurn turn) => startup.Complete(error, elapsed);
+        public void Execute(KeyspaceWorkContext turn) => startup.Complete(error, elapsed);
     }
 }

@@ -4,7 +4,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="journal">The sentinel's state journal to write.</param>
 /// <param name="turns">The sentinel actor's scheduler.</param>
 /// <param name="failed">Called with the reason when a write of the sentinel's state fails.</param>
-internal sealed class JournalWriter(SentinelStateJournal journal, ITurnScheduler turns, Action<string> failed)
+internal sealed class JournalWriter(SentinelStateJournal journal, IActorWorkScheduler turns, Action<string> failed)
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 

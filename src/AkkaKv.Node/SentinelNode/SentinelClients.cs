@@ -139,17 +139,17 @@ internal sealed class SentinelClients(
         while (!client.IsAwaiting && client.Waiting.TryDequeue(out var request))
         {
             RequestsReceived++;
-            var result = request.Count == 0 ? SessionResult.Replied : client.Session.Execute(request, clock.SentinelMs());
+            var result = request.Count == 0 ? SentinelRequestOutcome.Replied : client.Session.Execute(request, clock.SentinelMs());
             if (request.Count > 0 && request.Is(0, "acl") && EndRefused(client))
             {
                 return;
             }
 
-            if (result == SessionResult.Forward)
+            if (result == SentinelRequestOutcome.Forward)
             {
                 Forward(client, request);
             }
-            else if (result == SessionResult.Close)
+            else if (result == SentinelRequestOutcome.Close)
             {
                 client.Connection.SendOrDisconnect(client.Session.Reply.Output);
                 client.Connection.CloseWhenSent();

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>The sentinel-wide state that SENTINEL commands read and change, as opposed to the state of a single master.</summary>
 internal sealed class SentinelGlobalState(
     SentinelProfile profile, WatchedMasters masters, SentinelStateJournal journal, IScriptRunner scripts, SentinelShards? shards, Machine machine)
-    : ISentinelDirectory
+    : ISentinelCommandHost
 {
     /// <inheritdoc/>
     public string MyId => profile.MyId;
@@ -73,7 +73,7 @@ internal sealed class SentinelGlobalState(
     public void SimulateFailures(int flags)
     {
         SimulatedFailures = flags;
-        masters.TellAll(new FailuresSimulated(flags));
+        masters.TellAll(new SimulateFailureRequested(flags));
     }
 
     /// <inheritdoc/>

@@ -6,7 +6,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>Applies a sentinel's password files to its port and its outgoing logins. Connections that are already logged in stay open.</summary>
-internal sealed class SentinelPasswordFiles(SentinelProfile profile, WatchedMasters masters, SentinelStateJournal journal, ITurnScheduler turns, ILog log)
+internal sealed class SentinelPasswordFiles(SentinelProfile profile, WatchedMasters masters, SentinelStateJournal journal, IActorWorkScheduler turns, ILog log)
     : IDisposable
 {
     private readonly List<IDisposable> _subscriptions = [];

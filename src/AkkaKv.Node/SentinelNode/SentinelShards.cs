@@ -15,12 +15,12 @@ internal sealed class SentinelShards
     private readonly SentinelProfile _profile;
     private readonly ShardAssignerHost? _assignments;
     private readonly ClusterGrowth _growth;
-    private readonly ITurnScheduler _turns;
+    private readonly IActorWorkScheduler _turns;
     private readonly IClock _clock;
 
     /// <summary>Nodes are assigned to shards only if the settings do not declare the shards.</summary>
     public SentinelShards(NodeSettings settings, SentinelProfile profile, WatchedMasters masters, SentinelSlots slots, IClusterLinks links,
-        ITurnScheduler turns, IClock clock, ILog log)
+        IActorWorkScheduler turns, IClock clock, ILog log)
     {
         (_profile, Slots, _turns, _clock) = (profile, slots, turns, clock);
         if (settings.AutoShards is { } found)

@@ -23,8 +23,8 @@ internal sealed class SentinelSlots(
     private const long ExplainAfterMs = 5_000;
     private const long ExplainEveryMs = 30_000;
 
-    private readonly Queue<SlotEffect> _todo = new();
-    private readonly List<SlotEffect> _outbox = [];
+    private readonly Queue<SlotConsensusEffect> _todo = new();
+    private readonly List<SlotConsensusEffect> _outbox = [];
     private readonly Dictionary<(string Host, int Port), string> _hostnames = [];
     private bool _isWriting;
     private long _explainAt = clock.SentinelMs() + ExplainAfterMs;

@@ -75,7 +75,7 @@ internal sealed class ShardAssignerHost(NodeSettings settings, AutoShardSettings
     }
 
     /// <summary>Answers a stopping node's request to leave; null if this sentinel cannot decide.</summary>
-    public LeaveVerdict? Hear(LeavePermissionRequest asked, ClusterView view, long now) =>
+    public NodeStopDecision? Hear(LeavePermissionRequest asked, ClusterView view, long now) =>
         Assigner.MayLeave(new ShardNode(asked.Host, asked.Port), asked.ShardName, asked.WaitedMs, view, now);
 
     /// <summary>Describes the waiting spares and the vacancies in shards for an operator.</summary>

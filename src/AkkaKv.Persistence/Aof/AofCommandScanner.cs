@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Persistence.Aof;
 
 /// <summary>The kind of item at a position in a file of commands.</summary>
-public enum AofItem
+public enum AofItemKind
 {
     /// <summary>A complete command in an append-only file.</summary>
     Command,
@@ -29,12 +29,12 @@ public static class AofCommandScanner
     /// <param name="bytes">The bytes read so far, starting at the next command or annotation.</param>
     /// <param name="length">The length of the command or annotation in bytes; its minimum length if it is incomplete.</param>
     /// <exception cref="AofFormatException">The bytes do not begin a valid command or annotation.</exception>
-    public static AofItem Scan(ReadOnlySpan<byte> bytes, out long length)
+    public static AofItemKind Scan(ReadOnlySpan<byte> bytes, out long length)
     {
         var position = 0;
         if (!bytes.IsEmpty && bytes[0] == '#')
         {
-            return TryLine(bytes, ref position, out _) ? Found(AofItem.Annotation, position, out length) : Incomplete(bytes.Length + 1, out length);
+            return TryLine(bytes, ref position, out _) ? Found(AofItemKind.Annotation, position, out length) : Incomplete(bytes.Length + 1, out length);
         }
 
         if (!TryLength(bytes, ref position, (byte)'*', out var count))
@@ -73,7 +73,7 @@ public static class AofCommandScanner
             position = (int)end;
         }
 
-        return Found(AofItem.Command, position, out length);
+        return Found(AofItemKind.Command, position, out length);
     }
 
     /// <summary>
@@ -112,16 +112,16 @@ public static class AofCommandScanner
         }
     }
 
-    private static AofItem Found(AofItem item, int position, out long length)
+    private static AofItemKind Found(AofItemKind item, int position, out long length)
     {
         length = position;
         return item;
     }
 
-    private static AofItem Incomplete(long needed, out long length)
+    private static AofItemKind Incomplete(long needed, out long length)
     {
         length = needed;
-        return AofItem.Incomplete;
+        return AofItemKind.Incomplete;
     }
 
     private static bool TryLength(ReadOnlySpan<byte> bytes, ref int position, byte kind, out long value)

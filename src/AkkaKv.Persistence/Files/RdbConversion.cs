@@ -90,7 +90,7 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
             for (var entries = store[index].Contents.Entries; entries.MoveNext();)
             {
                 var entry = new Entry(entries.Current);
-                var feature = Dialects.FeatureOf(entry);
+                var feature = DialectCapabilities.FeatureOf(entry);
                 if (!dialect.Holds(feature))
                 {
                     return $"database {index}: {new IncompatibleKey(entry.Key.ToArray(), feature).Reason}";

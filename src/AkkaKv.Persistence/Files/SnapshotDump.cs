@@ -20,7 +20,7 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     private const int StepsPerClockCheck = 256;
 
     private readonly OutputBuffer _output = new();
-    private StoreDump? _dump;
+    private StoreRdbWriter? _dump;
 
     /// <summary>Whether the last piece of the RDB has been produced.</summary>
     public bool IsComplete => _dump is { IsFinished: true };
@@ -28,7 +28,7 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     /// <summary>The number of keys written to the RDB so far.</summary>
     public long KeyCount => _dump?.KeyCount ?? 0;
 
-    /// <inheritdoc cref="StoreDump.NewerKeys"/>
+    /// <inheritdoc cref="StoreRdbWriter.NewerKeys"/>
     public IReadOnlyList<IncompatibleKey> NewerKeys => _dump?.NewerKeys ?? [];
 
     /// <summary>Whether the written values need <see cref="RdbWriter.NewestFormatVersion"/>, which was not known when the header was written.</summary>
@@ -40,7 +40,7 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     /// <summary>Writes the next piece of the RDB: for half a millisecond, or to full size if the caller may block the keyspace.</summary>
     public OutputBuffer WritePiece(bool isUrgent = false)
     {
-        _dump ??= new StoreDump(snapshot, _output, preamble, format);
+        _dump ??= new StoreRdbWriter(snapshot, _output, preamble, format);
         var start = clock.Nanoseconds;
         while (!_dump.Continue(BytesPerClockCheck) && _output.Length < PieceBytesMax && (isUrgent || clock.Since(start) < SliceTime))
         {

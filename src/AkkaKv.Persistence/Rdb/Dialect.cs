@@ -127,7 +127,7 @@ public sealed record IncompatibleKey(byte[] Key, ValueFeature Feature)
 }
 
 /// <summary>Says which <see cref="ValueFeature"/> each server <see cref="Dialect"/> supports.</summary>
-public static class Dialects
+public static class DialectCapabilities
 {
     /// <summary>The number of bytes that identify a DUMP payload's type: the type byte, and for a module type its 64-bit id.</summary>
     public const int PayloadHeadLength = 10;

@@ -57,7 +57,7 @@ public static class DumpPayload
 
     /// <summary>The format version of a payload with this value type.</summary>
     internal static byte VersionOf(byte type) =>
-        (byte)(Dialects.FeatureOf(type) == ValueFeature.StreamState ? RdbWriter.NewestFormatVersion : RdbWriter.FormatVersion);
+        (byte)(DialectCapabilities.FeatureOf(type) == ValueFeature.StreamState ? RdbWriter.NewestFormatVersion : RdbWriter.FormatVersion);
 
     /// <summary>Writes a DUMP payload's footer: format version and checksum.</summary>
     /// <param name="output">The RDB output to which the type and the value were written.</param>

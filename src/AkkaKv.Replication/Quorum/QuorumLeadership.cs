@@ -6,7 +6,7 @@ namespace AkkaKv.Replication;
 /// <remarks>
 /// A lease with a new epoch guarantees that no other master answers clients now. Every acknowledged write is on some majority of the members, so the master
 /// first collects the members' positions. If a majority that includes the master has no more data than the master, the master has every acknowledged write and
-/// appends a <see cref="QuorumMark"/> to its stream. Nothing may be appended before the mark, because the node would appear to have more data than it has. A
+/// appends a <see cref="QuorumEpochMarker"/> to its stream. Nothing may be appended before the mark, because the node would appear to have more data than it has. A
 /// member's position counts only if the member has seen the lease: this master answered its handshake, and it asked for the stream after that. A position sent
 /// earlier may have been overtaken by writes from the previous master.
 /// <para>
@@ -266,7 +266,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     }
 
     /// <summary>The record announcing this master's epoch and the quorum's members that must be appended to the replication stream now, or null. After appending it, the caller calls <see cref="Marked"/>.</summary>
-    public QuorumMark? NextMark()
+    public QuorumEpochMarker? NextMark()
     {
         if (Epoch == 0)
         {
@@ -275,15 +275,15 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
 
         if (!IsMarked)
         {
-            return Epoch >= EpochMin && IsElected() ? new QuorumMark(Epoch, Members) : null;
+            return Epoch >= EpochMin && IsElected() ? new QuorumEpochMarker(Epoch, Members) : null;
         }
 
         if (FindNewcomer() is { } newcomer)
         {
-            return new QuorumMark(Epoch, Members, newcomer.Token);
+            return new QuorumEpochMarker(Epoch, Members, newcomer.Token);
         }
 
-        return IsServing && CommittedOffset >= _changedAt && NextMembers() is { } members ? new QuorumMark(Epoch, members) : null;
+        return IsServing && CommittedOffset >= _changedAt && NextMembers() is { } members ? new QuorumEpochMarker(Epoch, members) : null;
     }
 
     /// <summary>
@@ -330,7 +330,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     }
 
     /// <summary>Records that an announcement of the epoch and members was appended to the replication stream, which now ends at the given offset.</summary>
-    public void Marked(QuorumMark mark, long offset)
+    public void Marked(QuorumEpochMarker mark, long offset)
     {
         standing.Lead(mark);
         if (!IsMarked)

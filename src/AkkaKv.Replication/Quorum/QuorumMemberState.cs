@@ -1,7 +1,7 @@
 namespace AkkaKv.Replication;
 
 /// <summary>A data node's state as a quorum member: the epoch and members that a master last announced in its replication history, and whether it still has every write that it confirmed. Only if it has does its vote count when a master determines which node has the most data.</summary>
-/// <remarks>A node may lose confirmed writes when it is killed without an append-only file, or when its data are replaced by those of a server that is not proven complete. Its vote counts again when a master names it in a <see cref="QuorumMark"/> (a record in the replication stream) appended after the node attached. An older record, which the replica reads from the backlog, proves nothing about later losses.</remarks>
+/// <remarks>A node may lose confirmed writes when it is killed without an append-only file, or when its data are replaced by those of a server that is not proven complete. Its vote counts again when a master names it in a <see cref="QuorumEpochMarker"/> (a record in the replication stream) appended after the node attached. An older record, which the replica reads from the backlog, proves nothing about later losses.</remarks>
 public sealed class QuorumMemberState(string name)
 {
     private long _offsetMax = long.MaxValue;
@@ -59,14 +59,14 @@ public sealed class QuorumMemberState(string name)
     }
 
     /// <summary>Applies a master's announcement of its epoch and the quorum's members, received in the replication stream.</summary>
-    public void ApplyMark(QuorumMark mark)
+    public void ApplyMark(QuorumEpochMarker mark)
     {
         (Epoch, Members) = (mark.Epoch, mark.Members);
         IsWhole |= mark.Readmitted.Length > 0 && mark.Readmitted == Token;
     }
 
     /// <summary>Applies the epoch announcement that this node, as the master, has appended to the replication stream. A node that may do so has every acknowledged write.</summary>
-    public void Lead(QuorumMark mark)
+    public void Lead(QuorumEpochMarker mark)
     {
         (Epoch, Members, IsWhole) = (mark.Epoch, mark.Members, true);
         Continue();

@@ -34,10 +34,10 @@ internal sealed class RoutedClient : RouterEndpoint
         Queue = new RequestQueue(loop.Requests);
         Lanes = new ClientShardRoutes(this);
         Limits = new ClientLimits(this);
-        Notices = new ClientNotices(this);
+        Notices = new ClientFailoverNotifier(this);
         Replies = new ReplyHandler(this);
         Forwarder = new Forwarder(this);
-        Turn = new DefinitionChangeTicket(this);
+        Turn = new IndexChangeQueueEntry(this);
     }
 
     public RouterLoop Loop { get; }
@@ -60,13 +60,13 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public ClientLimits Limits { get; }
 
-    public ClientNotices Notices { get; }
+    public ClientFailoverNotifier Notices { get; }
 
     public ReplyHandler Replies { get; }
 
     public Forwarder Forwarder { get; }
 
-    public DefinitionChangeTicket Turn { get; }
+    public IndexChangeQueueEntry Turn { get; }
 
     public OutputBuffer Output { get; } = new();
 
@@ -284,7 +284,7 @@ internal sealed class RoutedClient : RouterEndpoint
     private int TakeGroups(ReadOnlySpan<byte> input)
     {
         var taken = 0;
-        for (; RequestGroup.TryFind(input[taken..], out var group); taken += group.Length)
+        for (; PipelinedRequestGroup.TryFind(input[taken..], out var group); taken += group.Length)
         {
             _parser.SkipPending();
             Add(Loop.Requests.Take(group, input[taken..]));

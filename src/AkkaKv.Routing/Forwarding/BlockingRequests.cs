@@ -67,7 +67,7 @@ internal static class BlockingRequests
     }
 
     /// <summary>Asks for each stream's last id just before the XREAD.</summary>
-    private static void Resolve(RequestDetails details, in Arguments arguments, DedicatedConnection connection)
+    private static void Resolve(OptionalRequestState details, in Arguments arguments, DedicatedConnection connection)
     {
         var places = FindLastEntryIds(arguments);
         var (words, left) = (arguments.ToList(), places.Count);

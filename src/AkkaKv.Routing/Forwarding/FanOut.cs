@@ -202,7 +202,7 @@ internal sealed class FanOut(RoutedClient client)
     private void AddScan(Request request)
     {
         var (arguments, map) = (Pool.Parse(request), Shards.Map!);
-        if (!ShardCursor.TryParse(arguments[1], map, out var cursor))
+        if (!CrossShardScanCursor.TryParse(arguments[1], map, out var cursor))
         {
             AddPart(request, client.Lanes.Home!).Bytes.Write(request.Bytes.Span);
             return;

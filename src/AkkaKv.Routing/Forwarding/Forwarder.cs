@@ -37,7 +37,7 @@ internal sealed class Forwarder
     {
         (_client, _loop) = (client, client.Loop);
         Transactions = new ClientTransactions(client);
-        Scripts = new ClientScripts(client);
+        Scripts = new ClientScriptLoader(client);
         Sync = new ClientStateSync(client);
         FanOut = new FanOut(client);
         _planner = new RequestPlanner(client, Transactions);
@@ -46,7 +46,7 @@ internal sealed class Forwarder
 
     public ClientTransactions Transactions { get; }
 
-    public ClientScripts Scripts { get; }
+    public ClientScriptLoader Scripts { get; }
 
     public ClientStateSync Sync { get; }
 
@@ -159,7 +159,7 @@ internal sealed class Forwarder
             return true;
         }
 
-        if (!request.Command.IsPlain && StatusRequests.Is(_client, request))
+        if (!request.Command.IsPlain && StatusInfoResponder.Is(_client, request))
         {
             return TryAnswerStatus(request);
         }
@@ -203,7 +203,7 @@ internal sealed class Forwarder
 
     private bool TryAnswerStatus(Request request)
     {
-        if (!Lanes.IsAdmitted && !StatusRequests.HasWaitedForMaster(_client))
+        if (!Lanes.IsAdmitted && !StatusInfoResponder.HasWaitedForMaster(_client))
         {
             _loop.ReviewAtTick(_client);
             return false;
@@ -219,7 +219,7 @@ internal sealed class Forwarder
             return false;
         }
 
-        StatusRequests.Answer(_client, request, isChecked: request.Details is { IsChecked: true });
+        StatusInfoResponder.Answer(_client, request, isChecked: request.Details is { IsChecked: true });
         return true;
     }
 

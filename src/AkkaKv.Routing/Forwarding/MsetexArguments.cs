@@ -18,5 +18,5 @@ internal static class MsetexArguments
     /// <summary>Whether an MSETEX may be split over shards. Not with NX or XX, which decide for all keys at once, and not if it is malformed.</summary>
     public static bool MaySplit(in Arguments request) =>
         End(request) <= request.Count && StringOptions.TryParseMultiSet(request, End(request), mixesTimes: false, out var options)
-        && !options.Has(StringFlags.IfAbsent | StringFlags.IfPresent);
+        && !options.Has(StringOptionFlags.IfAbsent | StringOptionFlags.IfPresent);
 }

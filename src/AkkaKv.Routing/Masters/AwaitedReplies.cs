@@ -24,7 +24,7 @@ internal sealed class AwaitedReplies
 
     public AwaitedReply Dequeue() => Front.Dequeue();
 
-    /// <summary>If the first awaited request is a <see cref="RequestGroup"/>, splits it so that its members' replies are awaited one by one.</summary>
+    /// <summary>If the first awaited request is a <see cref="PipelinedRequestGroup"/>, splits it so that its members' replies are awaited one by one.</summary>
     public void SplitFirst()
     {
         if (!TryPeek(out var first) || first.Request is not { Count: > 1 and var count } member)

@@ -82,7 +82,7 @@ internal static class InfoMerge
         }
 
         var sum = fields.Sum(one => decimal.TryParse(one.GetValueOrDefault(number), CultureInfo.InvariantCulture, out var value) ? value : 0);
-        return isHuman ? HumanSize.Format(long.CreateSaturating(sum)) : sum.ToString(CultureInfo.InvariantCulture);
+        return isHuman ? ByteSizeFormatter.Format(long.CreateSaturating(sum)) : sum.ToString(CultureInfo.InvariantCulture);
     }
 
     /// <summary>Merges lines like <c>db0:keys=3,expires=1,avg_ttl=70</c>. Counts are summed, and <c>avg_ttl</c> is the mean over all expiring keys.</summary>

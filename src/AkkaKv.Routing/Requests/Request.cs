@@ -27,7 +27,7 @@ internal enum RequestState
 }
 
 /// <summary>A client's request from its arrival until its reply has left, or one shard's part of such a request. Instances are reused.</summary>
-/// <param name="isForGroups">Whether the request object keeps a buffer large enough for a <see cref="RequestGroup"/>.</param>
+/// <param name="isForGroups">Whether the request object keeps a buffer large enough for a <see cref="PipelinedRequestGroup"/>.</param>
 internal sealed class Request(bool isForGroups = false)
 {
     public const int NoSlot = -1;
@@ -42,9 +42,9 @@ internal sealed class Request(bool isForGroups = false)
     public Request? Next { get; set; }
 
     /// <summary>The request's bytes, encoded in RESP.</summary>
-    public ByteBuffer Bytes { get; } = new(isForGroups ? RequestGroup.BytesMax : ByteBuffer.UsualKeptMax);
+    public ByteBuffer Bytes { get; } = new(isForGroups ? PipelinedRequestGroup.BytesMax : ByteBuffer.UsualKeptMax);
 
-    /// <summary>The number of client requests that this object represents: one, or the size of a <see cref="RequestGroup"/>.</summary>
+    /// <summary>The number of client requests that this object represents: one, or the size of a <see cref="PipelinedRequestGroup"/>.</summary>
     public int Count { get; set; } = 1;
 
     public bool IsForGroups => isForGroups;
@@ -92,7 +92,7 @@ internal sealed class Request(bool isForGroups = false)
     public int TransactionOffset { get; set; }
 
     /// <summary>The request's rarely needed state; null until one of its properties is set.</summary>
-    public RequestDetails? Details { get; private set; }
+    public OptionalRequestState? Details { get; private set; }
 
     /// <summary>If this is a per-shard sub-request, the client request that it was split from; otherwise this request itself.</summary>
     public Request Root => Details?.Whole ?? this;
@@ -100,7 +100,7 @@ internal sealed class Request(bool isForGroups = false)
     /// <summary>Whether the request is queued in a transaction until EXEC.</summary>
     public bool IsQueued => Transaction is not null && Command.Action != Commands.Table.RouterAction.Exec;
 
-    public RequestDetails EnsureDetails() => Details ??= new RequestDetails();
+    public OptionalRequestState EnsureDetails() => Details ??= new OptionalRequestState();
 
     public void Clear()
     {
@@ -114,7 +114,7 @@ internal sealed class Request(bool isForGroups = false)
 }
 
 /// <summary>The state of a <see cref="Request"/> that plain requests do not need.</summary>
-internal sealed class RequestDetails
+internal sealed class OptionalRequestState
 {
     /// <summary>Messages that must reach the client after the reply.</summary>
     public ByteBuffer? Pushes { get; set; }
@@ -131,7 +131,7 @@ internal sealed class RequestDetails
     /// <summary>The <see cref="Masters.ShardTable.Version"/> by which the request was split over the shards.</summary>
     public long PartsVersion { get; set; }
 
-    public Merging.ShardCursor? Cursor { get; set; }
+    public Merging.CrossShardScanCursor? Cursor { get; set; }
 
     /// <summary>For a request that is sent in several rounds: its progress.</summary>
     public Searching.MultiRoundRequest? Rounds { get; set; }

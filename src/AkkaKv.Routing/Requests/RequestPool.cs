@@ -29,7 +29,7 @@ internal sealed class RequestPool
     }
 
     /// <summary>Takes a pooled request and copies into it the request group at the start of the input.</summary>
-    public Request Take(in RequestGroup group, ReadOnlySpan<byte> input)
+    public Request Take(in PipelinedRequestGroup group, ReadOnlySpan<byte> input)
     {
         var request = _freeGroups.TryPop(out var free) ? free : new Request(isForGroups: true);
         (request.Command, request.Slot, request.Count) = (group.Command, Request.NoSlot, group.Count);

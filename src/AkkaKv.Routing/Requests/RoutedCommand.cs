@@ -56,7 +56,7 @@ internal sealed class RoutedCommand
     /// <summary>Whether the command may use a shared connection: it never blocks, and depends only on the user, the protocol and the database.</summary>
     public bool IsPlain { get; }
 
-    /// <summary>Whether the command may be part of a <see cref="RequestGroup"/>.</summary>
+    /// <summary>Whether the command may be part of a <see cref="PipelinedRequestGroup"/>.</summary>
     public bool MayJoinGroup { get; }
 
     public bool IsAllowedWhenSubscribed { get; }

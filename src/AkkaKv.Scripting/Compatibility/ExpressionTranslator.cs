@@ -31,7 +31,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     public bool HasComparisons { get; init; }
 
     /// <summary>The scope with the variable names visible at the current position.</summary>
-    public Scope Scope { get; set; } = new(outer: null, isVariadic: true);
+    public LuaFunctionScope Scope { get; set; } = new(outer: null, isVariadic: true);
 
     public void ExpressionList()
     {
@@ -170,7 +170,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     public PrimaryExpressionInfo PrimaryExpression()
     {
         PrimaryExpressionInfo primary;
-        Variable? root = null;
+        LuaLocalVariable? root = null;
         switch (tokens.Current.Kind)
         {
             case (TokenKind)'(':
@@ -331,7 +331,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     public readonly record struct PrimaryExpressionInfo(bool IsCall, bool IsAssignable, string? Description)
     {
         /// <summary>The local variable that the expression starts with.</summary>
-        public Variable? Root { get; init; }
+        public LuaLocalVariable? Root { get; init; }
     }
 
     /// <summary>The properties of a parsed expression.</summary>
@@ -347,7 +347,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
         public bool IsConcatenation { get; init; }
 
         /// <summary>The local variable that the expression starts with.</summary>
-        public Variable? Root { get; init; }
+        public LuaLocalVariable? Root { get; init; }
 
         /// <summary>How error messages describe the expression.</summary>
         public string? Description { get; init; }

@@ -15,7 +15,7 @@ public static class ValkeyServerGlobalDetector
         ReadOnlyMemory<byte> code = library.AsMemory(firstLineEnd);
         try
         {
-            return Translator.FindGlobals(code)
+            return Lua51To54Translator.FindGlobals(code)
                 .Any(name => code.Span[name.Start..name.End].SequenceEqual("server"u8) && !code.Span[..name.Start].EndsWith("redis or "u8));
         }
         catch (SyntaxException)

@@ -192,7 +192,7 @@ public sealed class LuaRuntime : IDisposable
         mayTakeLong = true;
         try
         {
-            text = Translator.Translate(source, out mayTakeLong);
+            text = Lua51To54Translator.Translate(source, out mayTakeLong);
         }
         catch (SyntaxException e)
         {

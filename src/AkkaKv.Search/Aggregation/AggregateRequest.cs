@@ -87,7 +87,7 @@ public sealed class AggregateRequest : IQueryRequest
     private IEnumerable<WorkStep> Run(QueryScope scope, params Func<PipelineRun, IEnumerable<WorkStep>>[] phases)
     {
         using var memory = new QueryMemory.QueryMemoryReservation(scope.Memory);
-        var run = new PipelineRun(Pipeline, new QueryBudget(BytesMax, memory));
+        var run = new PipelineRun(Pipeline, new AggregationBudget(BytesMax, memory));
         foreach (WorkStep step in phases.SelectMany(phase => phase(run)))
         {
             yield return step;

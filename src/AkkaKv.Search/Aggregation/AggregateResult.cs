@@ -21,7 +21,7 @@ internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long to
 
     public int Count => rows.Count;
 
-    public long Bytes { get; } = rows.Bytes + pipeline.Outputs.Sum(output => (output.Name?.Length ?? 0) + QueryBudget.ArrayOverheadBytes);
+    public long Bytes { get; } = rows.Bytes + pipeline.Outputs.Sum(output => (output.Name?.Length ?? 0) + AggregationBudget.ArrayOverheadBytes);
 
     /// <summary>Writes the rows from <paramref name="start"/> up to <paramref name="end"/> as one reply.</summary>
     public IEnumerable<WorkStep> Write(ReplyWriter reply, int start, int end)
@@ -40,7 +40,7 @@ internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long to
             reply.Integer(reported);
         }
 
-        var meter = new StepMeter();
+        var meter = new QueryWorkMeter();
         var row = new Value[_width];
         for (int position = start; position < end; position++)
         {
@@ -85,7 +85,7 @@ internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long to
     }
 
     /// <summary>Writes a result value to the reply. For a list, writes only the array header.</summary>
-    private static void WriteValue(ReplyWriter reply, in Value value, StepMeter meter)
+    private static void WriteValue(ReplyWriter reply, in Value value, QueryWorkMeter meter)
     {
         meter.Add(ValueUnits);
         switch (value.Kind)

@@ -10,7 +10,7 @@ namespace AkkaKv.Search.Indexes;
 /// <summary>
 /// Reads the indexed fields of a hash. An expired field counts as missing. A field that will expire is indexed with its expiry time, which queries check.
 /// </summary>
-internal sealed class HashKeyReader(IndexDefinition definition) : KeyReader(definition)
+internal sealed class HashKeyReader(IndexDefinition definition) : IndexedFieldReader(definition)
 {
     private readonly byte[][] _names = [.. definition.Fields.Select(field => Encoding.Latin1.GetBytes(field.Identifier))];
     private readonly byte[]? _scoreName = definition.ScoreField is { } name ? Encoding.Latin1.GetBytes(name) : null;

@@ -11,7 +11,7 @@ namespace AkkaKv.Search.Indexes;
 /// Reads the indexed fields of a JSON document. A field has several values if its path matches several times or matches an array. A JSON null adds no value,
 /// but the field does not count as missing.
 /// </summary>
-internal sealed class JsonKeyReader(IndexDefinition definition) : KeyReader(definition)
+internal sealed class JsonKeyReader(IndexDefinition definition) : IndexedFieldReader(definition)
 {
     private readonly JsonPathEvaluator _evaluator = new();
     private readonly JsonPath?[] _paths = [.. definition.Fields.Select(field => Compile(field.Identifier))];

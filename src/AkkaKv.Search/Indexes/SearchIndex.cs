@@ -20,7 +20,7 @@ public sealed class SearchIndex : IDisposable
     private readonly KeyHasher _hasher;
     private readonly byte[][] _prefixes;
     private readonly DocumentFilter? _filter;
-    private readonly KeyReader _reader;
+    private readonly IndexedFieldReader _reader;
     private readonly TermCollector _collector;
     private readonly VectorIndex[] _vectors;
     private readonly IndexingFailures?[] _failures;
@@ -38,7 +38,7 @@ public sealed class SearchIndex : IDisposable
         _hasher = new KeyHasher(store.HashSeed);
         _prefixes = [.. definition.Prefixes.Select(Encoding.Latin1.GetBytes)];
         _filter = DocumentFilter.Of(definition);
-        _reader = KeyReader.Of(definition);
+        _reader = IndexedFieldReader.Of(definition);
         _failures = new IndexingFailures?[definition.Fields.Count];
         TextFields = new TextFields(definition);
         Heap = store.CreateDerivedHeap();

@@ -29,11 +29,11 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
     /// <param name="terms">The term ids. A term's id stays valid as long as one of its documents is unchanged.</param>
     /// <param name="count">The sum of the terms' document counts.</param>
     /// <param name="meter">The meter that counts the query's work.</param>
-    public static CandidateSource OfTerms(TermIndex index, IReadOnlyList<int> terms, long count, StepMeter meter) =>
+    public static CandidateSource OfTerms(TermIndex index, IReadOnlyList<int> terms, long count, QueryWorkMeter meter) =>
         new(count, ReadPostings(index.Postings, terms, BatchLengthFor(count), meter));
 
     /// <summary>The candidate documents with a value from <paramref name="min"/> to <paramref name="max"/>, inclusive.</summary>
-    public static CandidateSource OfRange(OrderedTree<NumberEntry> tree, double min, double max, StepMeter meter)
+    public static CandidateSource OfRange(OrderedTree<NumberEntry> tree, double min, double max, QueryWorkMeter meter)
     {
         meter.Add(2 * SeekUnits);
         long count = tree.Rank(new NumberEntry(max, int.MaxValue)) - tree.Rank(new NumberEntry(min, 0));
@@ -62,7 +62,7 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
         }
     }
 
-    private static IEnumerable<int> ReadPostings(OrderedTree<ulong> postings, IReadOnlyList<int> terms, int batchLength, StepMeter meter)
+    private static IEnumerable<int> ReadPostings(OrderedTree<ulong> postings, IReadOnlyList<int> terms, int batchLength, QueryWorkMeter meter)
     {
         ulong[] batch = new ulong[batchLength];
         foreach (int term in terms)

@@ -30,7 +30,7 @@ internal sealed class MatchContext
 
     public Scoring Scoring { get; }
 
-    public StepMeter Meter { get; } = new();
+    public QueryWorkMeter Meter { get; } = new();
 
     public int Document { get; private set; }
 

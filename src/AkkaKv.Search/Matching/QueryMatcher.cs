@@ -48,7 +48,7 @@ public sealed class QueryMatcher : IDisposable
     /// <summary>The names of <see cref="Match.Distances"/>.</summary>
     public IReadOnlyList<string> DistanceNames => _distanceNames;
 
-    private StepMeter Meter => _context.Meter;
+    private QueryWorkMeter Meter => _context.Meter;
 
     /// <summary>The names of a query's distances: first that of KNN, if there is such a clause, then those of vector ranges that have one.</summary>
     public static IReadOnlyList<string> DistanceNamesOf(Query query)
@@ -204,7 +204,7 @@ public sealed class QueryMatcher : IDisposable
         List<int> hits = [];
         for (int wanted = clause.Count; wanted > 0;)
         {
-            var request = new NearestRequest(wanted, (a, b) => KeyOrder.Compare(_documents.KeyOf(a), _documents.KeyOf(b)), clause.EfRuntime, clause.IsExact)
+            var request = new KnnSearchOptions(wanted, (a, b) => KeyOrder.Compare(_documents.KeyOf(a), _documents.KeyOf(b)), clause.EfRuntime, clause.IsExact)
             {
                 Written = _written.Members(),
             };
@@ -243,7 +243,7 @@ public sealed class QueryMatcher : IDisposable
     /// Finds the nearest documents that pass the filter. A cheap filter that leaves many documents is tested inside the vector search; any other filter is
     /// evaluated first.
     /// </summary>
-    private IEnumerable<WorkStep> FindNearest(NearestRequest request, CandidateSource candidates, Func<int, bool> passes, List<int> hits)
+    private IEnumerable<WorkStep> FindNearest(KnnSearchOptions request, CandidateSource candidates, Func<int, bool> passes, List<int> hits)
     {
         VectorQuery query = _vector!;
         bool Collect(VectorHit hit)

@@ -39,7 +39,7 @@ internal sealed class TermExpansion
     };
 
     /// <summary>Calls <paramref name="visit"/> with each term that might match the pattern and whether it does, until the callback returns false.</summary>
-    public IEnumerable<WorkStep> Run(TermIndex terms, StepMeter meter, Func<int, bool, bool> visit)
+    public IEnumerable<WorkStep> Run(TermIndex terms, QueryWorkMeter meter, Func<int, bool, bool> visit)
     {
         for (byte[]? from = _prefix; from is not null;)
         {
@@ -52,7 +52,7 @@ internal sealed class TermExpansion
     }
 
     /// <summary>Visits a batch of terms. Returns the term name to continue from, because term ids do not last beyond a step; null at the end.</summary>
-    private byte[]? VisitSome(TermIndex terms, byte[] from, StepMeter meter, Func<int, bool, bool> visit, out bool endsStep)
+    private byte[]? VisitSome(TermIndex terms, byte[] from, QueryWorkMeter meter, Func<int, bool, bool> visit, out bool endsStep)
     {
         Span<int> batch = stackalloc int[BatchLength];
         int count = terms.ReadTerms(from, batch);

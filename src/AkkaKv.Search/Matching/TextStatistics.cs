@@ -23,7 +23,7 @@ public sealed class TextStatistics
 
     private readonly TermIndex _terms;
     private readonly Dictionary<byte[], long>.AlternateLookup<ReadOnlySpan<byte>> _counts =
-        new Dictionary<byte[], long>(new NameComparer()).GetAlternateLookup<ReadOnlySpan<byte>>();
+        new Dictionary<byte[], long>(new TermNameComparer()).GetAlternateLookup<ReadOnlySpan<byte>>();
 
     private long _totalLength;
 
@@ -47,7 +47,7 @@ public sealed class TextStatistics
 
         var context = new MatchContext(index, nowMs: 0, Scorer.Bm25Std);
         TermIndex terms = index.Inverted.Terms;
-        var written = new HashSet<byte[]>(new NameComparer()).GetAlternateLookup<ReadOnlySpan<byte>>();
+        var written = new HashSet<byte[]>(new TermNameComparer()).GetAlternateLookup<ReadOnlySpan<byte>>();
         Condition root = Condition.Of(query.Filter, context);
         return root.VisitScoredTerms(term =>
         {
@@ -67,7 +67,7 @@ public sealed class TextStatistics
     }
 
     /// <summary>Replaces this index's figures with the sums over all shards, if any are given.</summary>
-    internal IEnumerable<WorkStep> Read(IReadOnlyList<ReadOnlyMemory<byte>> shards, StepMeter meter)
+    internal IEnumerable<WorkStep> Read(IReadOnlyList<ReadOnlyMemory<byte>> shards, QueryWorkMeter meter)
     {
         if (shards.Count > 0)
         {

@@ -9,7 +9,7 @@ public static class DefinitionWriter
     /// <summary>A whole FT.CREATE that parses to the same definition. Equal definitions give equal requests.</summary>
     public static byte[][] ToArguments(IndexDefinition index)
     {
-        List<string> words = ["FT.CREATE", index.Name, "ON", SchemaNames.Of(index.On), "PREFIX", Text(index.Prefixes.Count), .. index.Prefixes];
+        List<string> words = ["FT.CREATE", index.Name, "ON", SchemaKeywords.Of(index.On), "PREFIX", Text(index.Prefixes.Count), .. index.Prefixes];
         if (index.Filter is { } filter)
         {
             words.AddRange("FILTER", filter);
@@ -35,13 +35,13 @@ public static class DefinitionWriter
             words.Add("SKIPINITIALSCAN");
         }
 
-        words.AddRange([.. SchemaNames.FlagsOf(index), "SCHEMA"]);
+        words.AddRange([.. SchemaKeywords.FlagsOf(index), "SCHEMA"]);
         foreach (FieldDefinition field in index.Fields)
         {
-            words.AddRange([field.Identifier, "AS", field.Name, SchemaNames.TypeOf(field), .. ValuesOf(field)]);
+            words.AddRange([field.Identifier, "AS", field.Name, SchemaKeywords.TypeOf(field), .. ValuesOf(field)]);
 
             // Redis accepts SORTABLE, UNF and NOINDEX only after the field type's own options.
-            words.AddRange(SchemaNames.FlagsOf(field).OrderBy(flag => flag is "SORTABLE" or "UNF" or "NOINDEX"));
+            words.AddRange(SchemaKeywords.FlagsOf(field).OrderBy(flag => flag is "SORTABLE" or "UNF" or "NOINDEX"));
         }
 
         return [.. words.Select(Encoding.Latin1.GetBytes)];
@@ -58,14 +58,14 @@ public static class DefinitionWriter
     private static string[] ValuesOfVector(VectorField field)
     {
         List<string> values =
-            ["TYPE", SchemaNames.VectorTypes[(int)field.Type], "DIM", Text(field.Dimensions), "DISTANCE_METRIC", SchemaNames.Metrics[(int)field.Metric]];
+            ["TYPE", SchemaKeywords.VectorTypes[(int)field.Type], "DIM", Text(field.Dimensions), "DISTANCE_METRIC", SchemaKeywords.Metrics[(int)field.Metric]];
         if (field.Algorithm == VectorAlgorithm.Hnsw)
         {
             values.AddRange("M", Text(field.M), "EF_CONSTRUCTION", Text(field.EfConstruction));
             values.AddRange("EF_RUNTIME", Text(field.EfRuntime), "EPSILON", Text(field.Epsilon));
         }
 
-        return [SchemaNames.Of(field.Algorithm), Text(values.Count), .. values];
+        return [SchemaKeywords.Of(field.Algorithm), Text(values.Count), .. values];
     }
 
     private static string Text(double number) => number.ToString(CultureInfo.InvariantCulture);

@@ -43,7 +43,7 @@ public static class IndexInfoReply
         WriteValue(reply, new IndexInfoMap(
         [
             ("index_name", index.Name),
-            ("index_options", SchemaNames.FlagsOf(index)),
+            ("index_options", SchemaKeywords.FlagsOf(index)),
             ("index_definition", Describe(index)),
             ("attributes", index.Fields.Select(Describe).ToArray()),
             .. Sizes(figures),
@@ -68,7 +68,7 @@ public static class IndexInfoReply
     // Omit the default language, as Redis does for English: Redis OM would otherwise consider the index outdated.
     private static IndexInfoMap Describe(IndexDefinition index) => new(
     [
-        ("key_type", SchemaNames.Of(index.On)),
+        ("key_type", SchemaKeywords.Of(index.On)),
         ("prefixes", index.Prefixes),
         ("filter", index.Filter),
         ("default_score", index.DefaultScore),
@@ -77,8 +77,8 @@ public static class IndexInfoReply
     ]);
 
     private static IndexInfoMap Describe(FieldDefinition field) =>
-        new([("identifier", field.Identifier), ("attribute", field.Name), ("type", SchemaNames.TypeOf(field)), .. OptionsOf(field)],
-            SchemaNames.FlagsOf(field));
+        new([("identifier", field.Identifier), ("attribute", field.Name), ("type", SchemaKeywords.TypeOf(field)), .. OptionsOf(field)],
+            SchemaKeywords.FlagsOf(field));
 
     private static (string, object?)[] OptionsOf(FieldDefinition field) => field switch
     {
@@ -86,10 +86,10 @@ public static class IndexInfoReply
         TagField tag => [("SEPARATOR", tag.Separator is { } separator ? ((char)separator).ToString() : "")],
         VectorField vector =>
         [
-            ("algorithm", SchemaNames.Of(vector.Algorithm)),
-            ("data_type", SchemaNames.VectorTypes[(int)vector.Type]),
+            ("algorithm", SchemaKeywords.Of(vector.Algorithm)),
+            ("data_type", SchemaKeywords.VectorTypes[(int)vector.Type]),
             ("dim", vector.Dimensions),
-            ("distance_metric", SchemaNames.Metrics[(int)vector.Metric]),
+            ("distance_metric", SchemaKeywords.Metrics[(int)vector.Metric]),
             .. GraphOptionsOf(vector),
         ],
         _ => [],

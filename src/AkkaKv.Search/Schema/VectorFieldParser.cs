@@ -59,9 +59,9 @@ internal static class VectorFieldParser
         {
             "TYPE" => field with
             {
-                Type = (VectorType?)AcceptName(cursor, SchemaNames.VectorTypes) ?? throw Unknown(cursor, subject, "BFLOAT16", "INT8", "UINT8"),
+                Type = (VectorType?)AcceptName(cursor, SchemaKeywords.VectorTypes) ?? throw Unknown(cursor, subject, "BFLOAT16", "INT8", "UINT8"),
             },
-            "DISTANCE_METRIC" => field with { Metric = (VectorMetric?)AcceptName(cursor, SchemaNames.Metrics) ?? throw Unknown(cursor, subject) },
+            "DISTANCE_METRIC" => field with { Metric = (VectorMetric?)AcceptName(cursor, SchemaKeywords.Metrics) ?? throw Unknown(cursor, subject) },
             "DIM" => field with { Dimensions = (int)cursor.ReadInteger(subject, 1, SchemaLimits.DimensionsMax) },
             "M" => field with { M = (int)cursor.ReadInteger(subject, 2, SchemaLimits.MMax) },
             "EF_CONSTRUCTION" => field with { EfConstruction = (int)cursor.ReadInteger(subject, 1, SchemaLimits.EfConstructionMax) },

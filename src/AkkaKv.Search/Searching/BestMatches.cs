@@ -40,7 +40,7 @@ internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.Q
     /// <summary>
     /// Moves the kept matches, except the first <paramref name="skipped"/>, to <paramref name="target"/>, from which they pop in result order.
     /// </summary>
-    public IEnumerable<WorkStep> MoveTo(Stack<SearchCandidate> target, int skipped, StepMeter meter)
+    public IEnumerable<WorkStep> MoveTo(Stack<SearchCandidate> target, int skipped, QueryWorkMeter meter)
     {
         while (_heap.Count > skipped && _heap.TryDequeue(out (Match Match, uint Version) found, out ResultRow? row))
         {

@@ -6,7 +6,7 @@ namespace AkkaKv.Search.Searching;
 /// The order of a result. With SORTBY it is by that value, and documents without one come last in both directions. Otherwise it is by falling score, and
 /// then by the distance of KNN. The key breaks the remaining ties.
 /// </summary>
-internal sealed class ResultOrder(SearchPlan plan, StepMeter meter)
+internal sealed class ResultOrder(SearchPlan plan, QueryWorkMeter meter)
 {
     private readonly bool _isByValue = plan.SortBy is not null;
     private readonly int _direction = plan.IsDescending ? -1 : 1;

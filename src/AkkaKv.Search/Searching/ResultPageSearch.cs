@@ -20,7 +20,7 @@ internal sealed class ResultPageSearch
 
     private const int StepMicroseconds = 100;
 
-    private readonly StepMeter _meter = new();
+    private readonly QueryWorkMeter _meter = new();
     private readonly SearchPlan _plan;
     private readonly SearchIndex _index;
     private readonly QueryScope _scope;
@@ -140,7 +140,7 @@ internal sealed class ResultPageSearch
 
         if (hasChanges)
         {
-            foreach (WorkStep step in SlicedSort.Sort(Rows, _order.Compare, _meter))
+            foreach (WorkStep step in IncrementalSort.Sort(Rows, _order.Compare, _meter))
             {
                 yield return step;
             }

@@ -9,7 +9,7 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Searching;
 
 /// <summary>Reads what a match is sorted by, and the fields of a row.</summary>
-internal sealed class RowLoader(SearchPlan plan, SearchIndex index, long nowMs, StepMeter meter)
+internal sealed class RowLoader(SearchPlan plan, SearchIndex index, long nowMs, QueryWorkMeter meter)
 {
     private readonly DocumentReader _reader = new(index.Database, plan.Definition, nowMs, meter) { PrintsAllMatches = plan.PrintsAllMatches };
     private readonly byte[]? _scoreField = plan.Definition.ScoreField is { } name ? Encoding.Latin1.GetBytes(name) : null;

@@ -13,7 +13,7 @@ internal static class SearchPartialResults
 
     public static IEnumerable<WorkStep> Write(IBufferWriter<byte> part, long total, List<ResultRow> rows)
     {
-        var meter = new StepMeter();
+        var meter = new QueryWorkMeter();
         part.WriteCount(Layout);
         part.WriteCount((int)total);
         part.WriteCount(rows.Count);
@@ -37,17 +37,17 @@ internal static class SearchPartialResults
 
     public static IEnumerable<WorkStep> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, SearchPlan plan, QueryScope scope)
     {
-        var meter = new StepMeter();
+        var meter = new QueryWorkMeter();
         var order = new ResultOrder(plan, meter);
         List<ResultRow> rows = [];
         long total = 0;
         foreach (ReadOnlyMemory<byte> part in parts)
         {
-            var reader = new ShardPartReader(part);
-            ShardPartReader.Expect(reader.ReadCount() == Layout);
+            var reader = new PartialResultReader(part);
+            PartialResultReader.Expect(reader.ReadCount() == Layout);
             int matches = reader.ReadCount();
             int count = reader.ReadCount();
-            ShardPartReader.Expect(count <= matches && count <= plan.RowsOfPart);
+            PartialResultReader.Expect(count <= matches && count <= plan.RowsOfPart);
             total += matches;
             for (int i = 0; i < count; i++)
             {
@@ -63,7 +63,7 @@ internal static class SearchPartialResults
 
         if (plan.Query.Nearest is { Count: int k })
         {
-            foreach (WorkStep step in SlicedSort.Sort(rows, order.CompareNearness, meter))
+            foreach (WorkStep step in IncrementalSort.Sort(rows, order.CompareNearness, meter))
             {
                 yield return step;
             }
@@ -72,7 +72,7 @@ internal static class SearchPartialResults
             KeepRange(rows, 0, k);
         }
 
-        foreach (WorkStep step in SlicedSort.Sort(rows, order.Compare, meter))
+        foreach (WorkStep step in IncrementalSort.Sort(rows, order.Compare, meter))
         {
             yield return step;
         }
@@ -94,7 +94,7 @@ internal static class SearchPartialResults
         }
     }
 
-    private static ResultRow ReadRow(ShardPartReader reader) => new()
+    private static ResultRow ReadRow(PartialResultReader reader) => new()
     {
         Key = reader.ReadBytes(),
         Score = reader.ReadDouble(),
@@ -106,10 +106,10 @@ internal static class SearchPartialResults
         Content = reader.ReadBytes(),
     };
 
-    private static FieldValueKind ReadKind(ShardPartReader reader)
+    private static FieldValueKind ReadKind(PartialResultReader reader)
     {
         int kind = reader.ReadCount();
-        ShardPartReader.Expect(kind is (int)FieldValueKind.Missing or (int)FieldValueKind.Number or (int)FieldValueKind.Text);
+        PartialResultReader.Expect(kind is (int)FieldValueKind.Missing or (int)FieldValueKind.Number or (int)FieldValueKind.Text);
         return (FieldValueKind)kind;
     }
 

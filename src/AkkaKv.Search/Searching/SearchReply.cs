@@ -11,7 +11,7 @@ internal static class SearchReply
 
     public static IEnumerable<WorkStep> Write(ReplyWriter reply, SearchPlan plan, long total, List<ResultRow> rows)
     {
-        var meter = new StepMeter();
+        var meter = new QueryWorkMeter();
         bool hasMaps = reply.RespVersion >= 3;
         int itemsOfRow = 1 + (plan.WithScores ? 1 : 0) + (plan.WithSortKeys ? 1 : 0) + (plan.WithContent ? 1 : 0);
         if (hasMaps)
@@ -37,7 +37,7 @@ internal static class SearchReply
             if (plan.WithContent)
             {
                 Label(reply, "extra_attributes"u8);
-                var content = new ShardPartReader(row.Content);
+                var content = new PartialResultReader(row.Content);
                 int count = content.ReadCount();
                 reply.Map(count);
                 for (int i = 0; i < count; i++)
@@ -96,7 +96,7 @@ internal static class SearchReply
     }
 
     /// <summary>Writes one returned field to the reply, and returns its size in bytes.</summary>
-    private static long WriteField(ReplyWriter reply, ShardPartReader content)
+    private static long WriteField(ReplyWriter reply, PartialResultReader content)
     {
         ReadOnlySpan<byte> name = content.ReadBytes().Span;
         reply.Bulk(name);

@@ -16,7 +16,7 @@ internal sealed unsafe class DuplicateVectorGroups(NativeHeap heap)
     private const int GroupsMax = 64;
 
     // The groups of identical vectors. A node's id is its position in its group, and a group's index never changes.
-    private readonly List<(byte[] Vector, NodeTable Nodes)> _groups = [];
+    private readonly List<(byte[] Vector, GraphNodeTable Nodes)> _groups = [];
 
     public int Count { get; private set; }
 
@@ -32,7 +32,7 @@ internal sealed unsafe class DuplicateVectorGroups(NativeHeap heap)
     {
         if (_groups.Count < GroupsMax)
         {
-            _groups.Add((vector.ToArray(), new NodeTable(heap)));
+            _groups.Add((vector.ToArray(), new GraphNodeTable(heap)));
         }
         else if (_groups.FindIndex(static group => group.Nodes.Count == 0) is >= 0 and var empty)
         {

@@ -232,7 +232,7 @@ internal sealed unsafe class GraphMaintenance
         Node = null;
     }
 
-    private readonly struct NodeIdLabels : INodeLabels
+    private readonly struct NodeIdLabels : IGraphNodeLabeler
     {
         public int LabelOf(GraphRoot* graph, GraphNode* node, float distance) => node->Id;
     }

@@ -5,7 +5,7 @@ namespace AkkaKv.Search.Vectors;
 /// <param name="expected">
 /// The most hits to expect unless documents are added. The heap is preallocated, because growing a large one would be a long step.
 /// </param>
-/// <param name="tieOrder">Orders documents at equal distance; see <see cref="NearestRequest.TieOrder"/>.</param>
+/// <param name="tieOrder">Orders documents at equal distance; see <see cref="KnnSearchOptions.TieOrder"/>.</param>
 internal sealed class NearestHits(int countMax, int expected, Comparison<int> tieOrder)
 {
     private VectorHit[] _hits = GC.AllocateUninitializedArray<VectorHit>(Math.Clamp(expected, 1, countMax));

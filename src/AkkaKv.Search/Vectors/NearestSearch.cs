@@ -4,14 +4,14 @@ using AkkaKv.Search.Execution;
 namespace AkkaKv.Search.Vectors;
 
 /// <summary>One KNN search. It records hits by document id, because those stay stable while graph nodes are added and removed.</summary>
-internal sealed class NearestSearch(VectorQuery query, NearestRequest request, Func<int, bool>? filter, IReadOnlyList<int>? candidates) : INodeLabels
+internal sealed class NearestSearch(VectorQuery query, KnnSearchOptions request, Func<int, bool>? filter, IReadOnlyList<int>? candidates) : IGraphNodeLabeler
 {
     // The cost of adding a hit to the heap or removing one, measured in callback calls.
     private const int CallsPerHeapChange = 4;
 
     private readonly VectorIndex _index = query.Index;
-    private StepBudget _budget = new(query.Index);
-    private SearchMemory _memory = null!;
+    private VectorSearchStepBudget _budget = new(query.Index);
+    private VectorSearchWorkspace _memory = null!;
     private NearestHits _hits = null!;
     private bool _filtersWalk;
     private bool _hasRefused;
@@ -76,7 +76,7 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
 
     private IEnumerable<WorkStep> Collect(int count)
     {
-        using var memory = _memory = SearchMemory.Take(_index);
+        using var memory = _memory = VectorSearchWorkspace.Take(_index);
         if (candidates is null && _index.SuitsGraph(request with { Count = count }))
         {
             _hits = new NearestHits(count, count, request.TieOrder);

@@ -4,7 +4,7 @@ using AkkaKv.Search.Execution;
 namespace AkkaKv.Search.Vectors;
 
 /// <summary>One search for the documents within a distance. It hands on each hit as soon as it has found it.</summary>
-internal sealed class RangeSearch(VectorQuery query, double radius, Func<int, bool>? filter, Func<VectorHit, bool> accept) : INodeLabels
+internal sealed class RangeSearch(VectorQuery query, double radius, Func<int, bool>? filter, Func<VectorHit, bool> accept) : IGraphNodeLabeler
 {
     // How many nodes outside the radius the graph walk follows, to find its way into the range and around gaps.
     private const int Ef = 64;
@@ -13,13 +13,13 @@ internal sealed class RangeSearch(VectorQuery query, double radius, Func<int, bo
 
     // Redis compares in the precision of the distances, so a radius of 0.1 includes the float that is nearest to 0.1.
     private readonly double _radius = query.Index.Field.Type == Schema.VectorType.Float64 ? radius : (float)radius;
-    private StepBudget _budget = new(query.Index);
-    private IdSet _seen = null!;
+    private VectorSearchStepBudget _budget = new(query.Index);
+    private GraphNodeIdSet _seen = null!;
     private bool _isStopped;
 
     public IEnumerable<WorkStep> Run(double epsilon)
     {
-        using var memory = SearchMemory.Take(_index);
+        using var memory = VectorSearchWorkspace.Take(_index);
         _seen = memory.Seen;
         var reach = (float)(_radius + (Math.Abs(_radius) * epsilon));
         if (float.IsFinite(reach) && _index.SuitsGraph(Ef))

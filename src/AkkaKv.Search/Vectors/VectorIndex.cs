@@ -15,10 +15,10 @@ namespace AkkaKv.Search.Vectors;
 internal sealed unsafe class VectorIndex
 {
     private readonly NativeHeap _heap;
-    private readonly NodeTable _byDocument;
+    private readonly GraphNodeTable _byDocument;
 
     // The vectors not linked yet. Each node's id is its position here.
-    private readonly NodeTable _backlog;
+    private readonly GraphNodeTable _backlog;
     private GraphMaintenance? _maintenance;
 
     // A linked list of graph nodes whose documents were removed. Each node's owner field holds the complement of the next node's address.
@@ -28,8 +28,8 @@ internal sealed unsafe class VectorIndex
     {
         Field = field;
         _heap = heap;
-        _byDocument = new NodeTable(heap);
-        _backlog = new NodeTable(heap);
+        _byDocument = new GraphNodeTable(heap);
+        _backlog = new GraphNodeTable(heap);
         Copies = new DuplicateVectorGroups(heap);
         Graph = (GraphRoot*)heap.Allocate(sizeof(GraphRoot), out _);
 
@@ -65,7 +65,7 @@ internal sealed unsafe class VectorIndex
     public DuplicateVectorGroups Copies { get; }
 
     /// <summary>The working memory of the last search, for the next one.</summary>
-    public SearchMemory? SpareMemory { get; set; }
+    public VectorSearchWorkspace? SpareMemory { get; set; }
 
     private bool HasGraph => Field.Algorithm == VectorAlgorithm.Hnsw;
 
@@ -181,13 +181,13 @@ internal sealed unsafe class VectorIndex
     /// <summary>
     /// Whether comparing with this many filtered documents is cheaper than a graph search, which must visit more nodes the fewer pass the filter.
     /// </summary>
-    public bool PrefersCandidates(long candidates, NearestRequest request)
+    public bool PrefersCandidates(long candidates, KnnSearchOptions request)
     {
         const double comparisonsPerKeptNode = 16;
         return !SuitsGraph(request) || (double)candidates * (candidates - UnlinkedCount) <= comparisonsPerKeptNode * EfOf(request) * GraphCount;
     }
 
-    public bool SuitsGraph(NearestRequest request) => !request.IsExact && SuitsGraph(EfOf(request));
+    public bool SuitsGraph(KnnSearchOptions request) => !request.IsExact && SuitsGraph(EfOf(request));
 
     /// <summary>Whether a search should use the graph. A small graph, or one that lacks most vectors, saves too little to give up exact results.</summary>
     public bool SuitsGraph(int ef)
@@ -198,7 +198,7 @@ internal sealed unsafe class VectorIndex
         return linked > Math.Max(nodesMin, nodesPerKeptNodeMin * ef) && linked > UnlinkedCount;
     }
 
-    public int EfOf(NearestRequest request) => Math.Max(request.Count, request.EfRuntime ?? Field.EfRuntime);
+    public int EfOf(KnnSearchOptions request) => Math.Max(request.Count, request.EfRuntime ?? Field.EfRuntime);
 
     // Hashes a document id with the finalizer of SplitMix64.
     private static ulong Mix(int document)

@@ -42,11 +42,11 @@ internal sealed unsafe class VectorQuery
     }
 
     /// <summary>The k nearest documents that pass the filter, the nearest first. Fewer only if fewer pass; approximate if the graph is used.</summary>
-    public IEnumerable<WorkStep> Nearest(NearestRequest request, Func<int, bool>? filter, Func<VectorHit, bool> accept) =>
+    public IEnumerable<WorkStep> Nearest(KnnSearchOptions request, Func<int, bool>? filter, Func<VectorHit, bool> accept) =>
         new NearestSearch(this, request, filter, candidates: null).Run(accept);
 
     /// <summary>Exactly the k nearest of some documents, the nearest first. See <see cref="VectorIndex.PrefersCandidates"/>.</summary>
-    public IEnumerable<WorkStep> NearestAmong(NearestRequest request, IReadOnlyList<int> candidates, Func<VectorHit, bool> accept) =>
+    public IEnumerable<WorkStep> NearestAmong(KnnSearchOptions request, IReadOnlyList<int> candidates, Func<VectorHit, bool> accept) =>
         new NearestSearch(this, request, filter: null, candidates).Run(accept);
 
     /// <summary>The documents within a distance that pass the filter, in no order; approximate if the graph is used. A null epsilon is the field's.</summary>
@@ -72,7 +72,7 @@ internal sealed unsafe class VectorQuery
     }
 
     /// <summary>Traverses the HNSW graph. If it finds fewer than <paramref name="ef"/> nodes, the caller must compare all documents instead. That happens if too few nodes are reachable, or if the traversal gave up because few nodes pass the filter or too many are within the radius.</summary>
-    public IEnumerable<WorkStep> Walk(IncrementalGraphSearch walk, int ef, float radius, INodeLabels labels)
+    public IEnumerable<WorkStep> Walk(IncrementalGraphSearch walk, int ef, float radius, IGraphNodeLabeler labels)
     {
         const long comparisonsPerKeptNodeMax = 32;
         for (Begin(walk, ef, radius); !Advance(walk, labels);)
@@ -89,7 +89,7 @@ internal sealed unsafe class VectorQuery
 
     private void Begin(IncrementalGraphSearch walk, int ef, float radius) => walk.Begin(Index.Graph->Entry, layer: 0, ef, radius);
 
-    private bool Advance(IncrementalGraphSearch walk, INodeLabels labels)
+    private bool Advance(IncrementalGraphSearch walk, IGraphNodeLabeler labels)
     {
         var budget = Index.ComparisonsPerStep;
         fixed (byte* query = _node)

@@ -1,6 +1,6 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Detects TILT: if the monitor runs much later than scheduled, or the time has gone backwards, this process was paused or its clock jumped. The sentinel then observes without acting for a while, as in Redis. <see cref="SteadyClock"/> keeps the pause from counting as silence.</summary>
+/// <summary>Detects TILT: if the monitor runs much later than scheduled, or the time has gone backwards, this process was paused or its clock jumped. The sentinel then observes without acting for a while, as in Redis. <see cref="PauseExcludingClock"/> keeps the pause from counting as silence.</summary>
 internal sealed class TiltGuard(MonitorState monitor)
 {
     private long _since;
@@ -8,7 +8,7 @@ internal sealed class TiltGuard(MonitorState monitor)
     public long NextDeadline => monitor.InTilt ? _since + monitor.Timings.TiltPeriodMs : long.MaxValue;
 
     /// <summary>Enters or leaves TILT mode. Call it first in every monitor step, right after reading the clock.</summary>
-    public void Observe(SteadyClock clock)
+    public void Observe(PauseExcludingClock clock)
     {
         var irregular = clock.WentBack || clock.PausedMs > monitor.Timings.TiltTriggerMs;
         if (irregular)

@@ -49,7 +49,7 @@ public sealed class SentinelFailoverWarmUp
     {
         for (var end = _now + durationMs; _now < end; _now += StepMs)
         {
-            TellAll(TimePassed.Instance);
+            TellAll(MonitorTimerElapsed.Instance);
         }
     }
 

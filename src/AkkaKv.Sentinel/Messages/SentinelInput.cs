@@ -6,10 +6,10 @@ namespace AkkaKv.Sentinel;
 public abstract record SentinelInput;
 
 /// <summary>A timer input: <see cref="MasterMonitor.NextDeadline"/> was reached.</summary>
-public sealed record TimePassed : SentinelInput
+public sealed record MonitorTimerElapsed : SentinelInput
 {
     /// <summary>The shared instance of the timer input.</summary>
-    public static TimePassed Instance { get; } = new();
+    public static MonitorTimerElapsed Instance { get; } = new();
 }
 
 /// <summary>The connection requested by <see cref="OpenLink"/> is established.</summary>
@@ -131,7 +131,7 @@ public sealed record TimingsChanged(SentinelTimings Timings) : SentinelInput;
 public sealed record IdentityChanged(SentinelIdentity Identity) : SentinelInput;
 
 /// <summary>SENTINEL SIMULATE-FAILURE: 1 crash after being elected, 2 crash after the promotion, 3 both.</summary>
-public sealed record FailuresSimulated(int Flags) : SentinelInput;
+public sealed record SimulateFailureRequested(int Flags) : SentinelInput;
 
 /// <summary>
 /// Monitoring ends, by SENTINEL REMOVE or because the host stops. The links are closed, and a last event is published if a user removed the master.

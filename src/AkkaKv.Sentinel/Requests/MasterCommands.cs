@@ -13,7 +13,7 @@ public static class MasterCommands
     /// <param name="outbox">Receives the effects that the caller must perform.</param>
     public static void Execute(MasterMonitor monitor, long now, SentinelArguments request, ReplyWriter reply, SentinelOutbox outbox)
     {
-        monitor.Step(now, TimePassed.Instance, outbox);
+        monitor.Step(now, MonitorTimerElapsed.Instance, outbox);
         switch (request[1].ToLowerInvariant())
         {
             case "master" or "masters" or "primary" or "primaries":
@@ -56,7 +56,7 @@ public static class MasterCommands
                 TimelineFields.Write(monitor.State, reply);
                 break;
             case "set":
-                MasterOptions.Set(monitor, now, request, reply, outbox);
+                SentinelSetCommand.Set(monitor, now, request, reply, outbox);
                 break;
             default:
                 throw new ArgumentException($"SENTINEL {request[1]} is not answered by a master's monitor.", nameof(request));

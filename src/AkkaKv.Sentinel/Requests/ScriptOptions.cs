@@ -13,7 +13,7 @@ internal static class ScriptOptions
         + "directive in your Sentinel configuration";
 
     /// <summary>Checks whether a SENTINEL SET request may set its script options. If not, writes the error reply and returns false.</summary>
-    public static bool Allow(ISentinelDirectory directory, SentinelArguments request, ReplyWriter reply)
+    public static bool Allow(ISentinelCommandHost directory, SentinelArguments request, ReplyWriter reply)
     {
         for (var index = 3; index + 1 < request.Count; index += request.Is(index, "rename-command") ? 3 : 2)
         {

@@ -11,7 +11,7 @@ public static class SentinelCommands
     /// Executes or routes a subcommand. If the request is invalid or answered here, writes the reply and returns null. Otherwise returns the subcommand and the
     /// masters whose monitors answer it with <see cref="MasterCommands"/>.
     /// </summary>
-    public static SentinelRoute? ExecuteOrRoute(ISentinelDirectory directory, SentinelArguments request, ReplyWriter reply)
+    public static SentinelRoute? ExecuteOrRoute(ISentinelCommandHost directory, SentinelArguments request, ReplyWriter reply)
     {
         if (request.Count < 2)
         {
@@ -50,7 +50,7 @@ public static class SentinelCommands
         row.Name is "masters" or "primaries" || request.From(2).Contains(name);
 
     private static SentinelRoute? RouteByAddress(
-        ISentinelDirectory directory, SentinelSubcommand row, SentinelArguments request, ReplyWriter reply)
+        ISentinelCommandHost directory, SentinelSubcommand row, SentinelArguments request, ReplyWriter reply)
     {
         if (!request.TryNumber(3, out var port) || !request.TryNumber(4, out _))
         {
@@ -67,7 +67,7 @@ public static class SentinelCommands
         return null;
     }
 
-    private static void Execute(ISentinelDirectory directory, SentinelSubcommand row, SentinelArguments request, ReplyWriter reply)
+    private static void Execute(ISentinelCommandHost directory, SentinelSubcommand row, SentinelArguments request, ReplyWriter reply)
     {
         switch (row.Name)
         {
@@ -118,7 +118,7 @@ public static class SentinelCommands
         }
     }
 
-    private static void WriteAddress(ISentinelDirectory directory, string name, ReplyWriter reply)
+    private static void WriteAddress(ISentinelCommandHost directory, string name, ReplyWriter reply)
     {
         if (directory.Masters.FirstOrDefault(known => known.Name == name) is not { } master)
         {
@@ -130,7 +130,7 @@ public static class SentinelCommands
         reply.BulkInteger(master.Address.Port);
     }
 
-    private static void Monitor(ISentinelDirectory directory, SentinelArguments request, ReplyWriter reply)
+    private static void Monitor(ISentinelCommandHost directory, SentinelArguments request, ReplyWriter reply)
     {
         if (!request.TryNumber(5, out var quorum))
         {
@@ -175,7 +175,7 @@ public static class SentinelCommands
     }
 
     /// <summary>As in Redis, the change stays in effect even if saving fails. The reply tells the client whether it was saved.</summary>
-    internal static void AnswerWhenSaved(ISentinelDirectory directory, ReplyWriter reply)
+    internal static void AnswerWhenSaved(ISentinelCommandHost directory, ReplyWriter reply)
     {
         if (directory.Flush() is { } problem)
         {
@@ -190,7 +190,7 @@ public static class SentinelCommands
     /// <summary>The error for a change that could not be saved.</summary>
     public static string NotSaved(string problem) => $"ERR Failed to save config file: {problem}";
 
-    private static void Remove(ISentinelDirectory directory, string name, ReplyWriter reply)
+    private static void Remove(ISentinelCommandHost directory, string name, ReplyWriter reply)
     {
         if (!directory.Masters.Any(master => master.Name == name))
         {
@@ -201,7 +201,7 @@ public static class SentinelCommands
         AnswerWhenSaved(directory, reply);
     }
 
-    private static void Reset(ISentinelDirectory directory, string pattern, ReplyWriter reply)
+    private static void Reset(ISentinelCommandHost directory, string pattern, ReplyWriter reply)
     {
         var names = directory.Masters.Select(master => master.Name).Where(name => NamePattern.Matches(pattern, name)).ToList();
         foreach (var name in names)
@@ -212,7 +212,7 @@ public static class SentinelCommands
         reply.Integer(names.Count);
     }
 
-    private static void SimulateFailure(ISentinelDirectory directory, SentinelArguments request, ReplyWriter reply)
+    private static void SimulateFailure(ISentinelCommandHost directory, SentinelArguments request, ReplyWriter reply)
     {
         var flags = 0;
         foreach (var word in request.From(2))

@@ -7,7 +7,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Sentinel;
 
 /// <summary>What the caller must do after a sentinel's client session has handled a request.</summary>
-public enum SessionResult
+public enum SentinelRequestOutcome
 {
     /// <summary>The session has written the reply; nothing else is needed.</summary>
     Replied,
@@ -23,7 +23,7 @@ public enum SessionResult
 public sealed class SentinelSession
 {
     private readonly PortAccessControl _access;
-    private readonly PortLogin _login;
+    private readonly PortLoginState _login;
     private readonly SentinelSubscriptions _subscriptions;
 
     /// <summary>Creates the session of a new client connection to the sentinel.</summary>
@@ -80,41 +80,41 @@ public sealed class SentinelSession
     public void LogInByCertificate(IReadOnlyList<string> names, long now) => _access.LogInByCertificate(_login, names, Describe(now), now);
 
     /// <summary>Executes a request that concerns only this connection, or returns that it must be forwarded.</summary>
-    public SessionResult Execute(SentinelArguments request, long now)
+    public SentinelRequestOutcome Execute(SentinelArguments request, long now)
     {
         LastRequestAt = now;
         // As in Redis 7.0, QUIT is not in the command table: it needs no login and is allowed while subscribed.
         if (request.Is(0, "quit"))
         {
             Reply.Ok();
-            return SessionResult.Close;
+            return SentinelRequestOutcome.Close;
         }
         var bytes = request.ToBytes();
-        if (SentinelPortTable.Value.Find(bytes[0]) is null)
+        if (SentinelPortCommandTable.Value.Find(bytes[0]) is null)
         {
             if (HttpRequestDetector.Begins(bytes[0]))
             {
-                return SessionResult.Close;
+                return SentinelRequestOutcome.Close;
             }
 
             Reply.Error(UnknownCommand(request));
-            return SessionResult.Replied;
+            return SentinelRequestOutcome.Replied;
         }
-        if (PortCommandLookup.Find(SentinelPortTable.Value, bytes, out var mistake) is not { } row)
+        if (PortCommandLookup.Find(SentinelPortCommandTable.Value, bytes, out var mistake) is not { } row)
         {
             Reply.Error(mistake);
-            return SessionResult.Replied;
+            return SentinelRequestOutcome.Replied;
         }
         LastCommand = row.FullName;
         if (!_login.IsAuthenticated && !row.Has(CommandFlags.NoAuth))
         {
             Reply.Error("NOAUTH Authentication required.");
-            return SessionResult.Replied;
+            return SentinelRequestOutcome.Replied;
         }
         if (_access.Refusal(_login, row, bytes, Describe(now), now) is { } refusal)
         {
             Reply.Error(refusal);
-            return SessionResult.Replied;
+            return SentinelRequestOutcome.Replied;
         }
         // RESP2 cannot distinguish messages from replies, so a subscribed client may only manage subscriptions and PING.
         if (IsSubscribed && Reply.RespVersion == 2
@@ -122,7 +122,7 @@ public sealed class SentinelSession
         {
             Reply.Error($"ERR Can't execute '{request[0].ToLowerInvariant()}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET "
                 + "are allowed in this context");
-            return SessionResult.Replied;
+            return SentinelRequestOutcome.Replied;
         }
         return Execute(row, request, now);
     }
@@ -142,7 +142,7 @@ public sealed class SentinelSession
     /// <summary>The name of the logged-in user.</summary>
     public string User => _login.Name;
 
-    private SessionResult Execute(CommandRow row, SentinelArguments request, long now)
+    private SentinelRequestOutcome Execute(CommandRow row, SentinelArguments request, long now)
     {
         switch (row.Parent?.Name ?? row.Name)
         {
@@ -161,7 +161,7 @@ public sealed class SentinelSession
             case "client":
                 return ExecuteClient(row, request, now);
             case "command":
-                PortCommandLookup.Describe(SentinelPortTable.Value, row, request.ToBytes(), Reply);
+                PortCommandLookup.Describe(SentinelPortCommandTable.Value, row, request.ToBytes(), Reply);
                 break;
             case "subscribe" or "psubscribe":
                 _subscriptions.Subscribe(request.From(1), row.Name == "psubscribe");
@@ -173,7 +173,7 @@ public sealed class SentinelSession
                 // Redis Sentinels send each other hellos by PUBLISH on the hello channel.
                 if (request[1] == RedisSentinelHello.Channel)
                 {
-                    return SessionResult.Forward;
+                    return SentinelRequestOutcome.Forward;
                 }
 
                 Reply.Error("ERR Only HELLO messages are accepted by Sentinel instances.");
@@ -182,9 +182,9 @@ public sealed class SentinelSession
                 Reply.Error(mistake);
                 break;
             default:
-                return SessionResult.Forward;
+                return SentinelRequestOutcome.Forward;
         }
-        return SessionResult.Replied;
+        return SentinelRequestOutcome.Replied;
     }
 
     /// <summary>SHUTDOWN [NOSAVE | SAVE] [NOW] [FORCE] [ABORT]: a sentinel has nothing to save and ends at once, so there is never anything to abort.</summary>
@@ -321,7 +321,7 @@ public sealed class SentinelSession
         Reply.Bulk(_access.Zone);
     }
 
-    private SessionResult ExecuteClient(CommandRow row, SentinelArguments request, long now)
+    private SentinelRequestOutcome ExecuteClient(CommandRow row, SentinelArguments request, long now)
     {
         switch (row.Name)
         {
@@ -373,9 +373,9 @@ public sealed class SentinelSession
                 PortCommandLookup.Help(row, Reply);
                 break;
             default:
-                return SessionResult.Forward;
+                return SentinelRequestOutcome.Forward;
         }
-        return SessionResult.Replied;
+        return SentinelRequestOutcome.Replied;
     }
 
     private bool TrySetName(string name)

@@ -5,7 +5,7 @@ namespace AkkaKv.Sentinel;
 /// <summary>SENTINEL CONFIG and SENTINEL DEBUG: options and timings of the whole sentinel at run time.</summary>
 internal static class SentinelSettingsCommands
 {
-    public static void Config(ISentinelDirectory directory, SentinelArguments request, ReplyWriter reply)
+    public static void Config(ISentinelCommandHost directory, SentinelArguments request, ReplyWriter reply)
     {
         if (request.Is(2, "get") && request.Count >= 4)
         {
@@ -21,7 +21,7 @@ internal static class SentinelSettingsCommands
         }
     }
 
-    public static void Debug(ISentinelDirectory directory, SentinelArguments request, ReplyWriter reply)
+    public static void Debug(ISentinelCommandHost directory, SentinelArguments request, ReplyWriter reply)
     {
         if (request.Count == 2)
         {
@@ -53,7 +53,7 @@ internal static class SentinelSettingsCommands
         reply.Ok();
     }
 
-    private static void Get(ISentinelDirectory directory, string[] patterns, ReplyWriter reply)
+    private static void Get(ISentinelCommandHost directory, string[] patterns, ReplyWriter reply)
     {
         var matching = directory.Options.List().Where(option => patterns.Any(pattern => NamePattern.Matches(pattern.ToLowerInvariant(), option.Name))).ToList();
         reply.Map(matching.Count);
@@ -65,7 +65,7 @@ internal static class SentinelSettingsCommands
     }
 
     /// <summary>Runs SENTINEL CONFIG SET, which sets either all given options or none.</summary>
-    private static void Set(ISentinelDirectory directory, ReadOnlySpan<string> pairs, ReplyWriter reply)
+    private static void Set(ISentinelCommandHost directory, ReadOnlySpan<string> pairs, ReplyWriter reply)
     {
         var options = directory.Options;
         var named = new HashSet<string>(StringComparer.Ordinal);

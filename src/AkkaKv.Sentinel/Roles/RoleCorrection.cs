@@ -15,7 +15,7 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverStateMachine 
 {
     private const long RepeatMs = 1_000;
     private readonly Dictionary<HostPort, long> _orderedAt = [];
-    private readonly DuplicateInstances _secondEntries = new(monitor);
+    private readonly DuplicateInstanceRemover _secondEntries = new(monitor);
 
     /// <summary>How long an instance that was never down may have the wrong role before it is corrected.</summary>
     private long GraceMs => Math.Max(1_000, 4 * monitor.HelloPeriodMs);

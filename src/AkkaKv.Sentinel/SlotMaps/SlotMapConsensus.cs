@@ -48,7 +48,7 @@ public sealed class SlotMapConsensus
     /// <summary>A ballot that a majority has already promised, and the map version that this majority accepted last.</summary>
     private (Ballot Ballot, long Version)? _ready;
     private SlotConsensusState _memory;
-    private List<SlotEffect> _outbox = [];
+    private List<SlotConsensusEffect> _outbox = [];
     private SlotMap? _wanted;
     private SlotMap? _proposed;
     private Ballot _ballot = Ballot.None;
@@ -143,7 +143,7 @@ public sealed class SlotMapConsensus
     }
 
     /// <summary>Handles a consensus message, or a timer if the message is null, and appends the effects to the outbox.</summary>
-    public void Step(long now, SlotMessage? message, List<SlotEffect> outbox)
+    public void Step(long now, SlotMessage? message, List<SlotConsensusEffect> outbox)
     {
         _now = Math.Max(now, _now);
         _outbox = outbox;

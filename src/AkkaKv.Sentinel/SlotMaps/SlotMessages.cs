@@ -54,18 +54,18 @@ public sealed record SlotBallotRefused(string SenderId, Ballot Ballot, Ballot Pr
 public sealed record SlotMapChosen(string SenderId, Ballot Ballot, SlotMap Map) : SlotMessage(SenderId);
 
 /// <summary>Something the host has to do for a <see cref="SlotMapConsensus"/>, strictly in order.</summary>
-public abstract record SlotEffect;
+public abstract record SlotConsensusEffect;
 
 /// <summary>Persist this state. No later message may be sent before it is durable.</summary>
-public sealed record PersistSlotState(SlotConsensusState Memory) : SlotEffect;
+public sealed record PersistSlotState(SlotConsensusState Memory) : SlotConsensusEffect;
 
 /// <summary>Send a slot map consensus message to one sentinel, or to all others.</summary>
 /// <param name="SentinelId">The id of the receiving sentinel; null for all other sentinels.</param>
 /// <param name="Message">The slot map consensus message to send.</param>
-public sealed record SendSlotMessage(string? SentinelId, SlotMessage Message) : SlotEffect;
+public sealed record SendSlotMessage(string? SentinelId, SlotMessage Message) : SlotConsensusEffect;
 
 /// <summary>A newer slot map has been chosen.</summary>
-public sealed record SlotMapLearned(SlotMap Map) : SlotEffect;
+public sealed record SlotMapLearned(SlotMap Map) : SlotConsensusEffect;
 
 /// <summary>A sentinel's persistent state in the consensus on the slot map.</summary>
 /// <param name="Promised">The highest promised ballot; lower ones are refused.</param>

@@ -59,7 +59,7 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
             RespValue reply = await client.CallAsync(deadline.Token, request).ConfigureAwait(false);
             return reply.IsError ? throw new AdminException($"{address}: {reply.Text}") : reply;
         }
-        catch (Exception e) when (Connector.IsFailure(e))
+        catch (Exception e) when (TcpConnector.IsFailure(e))
         {
             throw new AdminException(e switch
             {

@@ -18,7 +18,7 @@ internal sealed class ArchiveStoreOption
 
     public static bool IsUrl(string archive) => archive.Contains("://", StringComparison.Ordinal);
 
-    public IArchiveStore Open(JobRun run, string archive)
+    public IArchiveStore Open(BackupJobContext run, string archive)
     {
         if (archive.StartsWith(S3Store.Scheme, StringComparison.Ordinal))
         {

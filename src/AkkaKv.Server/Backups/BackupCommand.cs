@@ -89,11 +89,11 @@ internal sealed class BackupCommand
         });
     }
 
-    private void Add(Command command, string interrupted, Func<JobRun, Task<JobResult>> job) => _command.Add(JobRun.Attach(command, interrupted, job));
+    private void Add(Command command, string interrupted, Func<BackupJobContext, Task<JobResult>> job) => _command.Add(BackupJobContext.Attach(command, interrupted, job));
 
-    private IArchiveStore OpenStore(JobRun run) => _store.Open(run, run.Arguments.GetRequiredValue(_archive));
+    private IArchiveStore OpenStore(BackupJobContext run) => _store.Open(run, run.Arguments.GetRequiredValue(_archive));
 
-    private IArchiveStore OpenExisting(JobRun run)
+    private IArchiveStore OpenExisting(BackupJobContext run)
     {
         var store = OpenStore(run);
         return store is DirectoryStore && !Directory.Exists(store.Location)
@@ -101,7 +101,7 @@ internal sealed class BackupCommand
             : store;
     }
 
-    private RecorderOptions ReadRecorderOptions(JobRun run) => TimeText.ReadDuration(run.Arguments, _maxPause) is { } holdMs and <= HoldMaxMs
+    private RecorderOptions ReadRecorderOptions(BackupJobContext run) => TimeText.ReadDuration(run.Arguments, _maxPause) is { } holdMs and <= HoldMaxMs
         ? new RecorderOptions { HoldMs = (int)holdMs }
         : throw new BackupException(BackupFailureKind.Usage, $"--max-pause may be {HoldMaxMs}ms at most");
 }

@@ -47,7 +47,7 @@ internal sealed class CopyCommand
         };
         _metrics = new MetricsOption(_command, "akkakv_copy");
         (_from, _to) = (new ServerOptions(_command, "--from"), new ServerOptions(_command, "--to"));
-        JobRun.Attach(_command, "Interrupted without a cutover. Run the same command to go on.",
+        BackupJobContext.Attach(_command, "Interrupted without a cutover. Run the same command to go on.",
             run => run.Arguments.GetValue(_promote) ? PromoteAsync(run) : CopyAsync(run));
     }
 
@@ -55,7 +55,7 @@ internal sealed class CopyCommand
 
     private static string DefaultDirectory(HostPort target) => $"akkakv-copy-{target.Host.Replace(':', '-')}-{target.Port}";
 
-    private async Task<JobResult> CopyAsync(JobRun run)
+    private async Task<JobResult> CopyAsync(BackupJobContext run)
     {
         var parsed = run.Arguments;
         var (from, to) = (run.WatchCertificates(_from.Read(parsed)), run.WatchCertificates(_to.Read(parsed)));
@@ -89,7 +89,7 @@ internal sealed class CopyCommand
         return JobResults.Of(report) with { Afterwards = () => job.GuardPauseAsync(run.Stop) };
     }
 
-    private async Task<JobResult> PromoteAsync(JobRun run)
+    private async Task<JobResult> PromoteAsync(BackupJobContext run)
     {
         if (_from.IsGiven(run.Arguments) || run.Arguments.GetValue(_cutover))
         {

@@ -15,7 +15,7 @@ internal static class JobResults
 
     public static JobResult Of(BackupReport report) => new(
         [
-            $"Backed up {Count(report.Shards, "shard")} and {Count(report.Users, "user")} as of {Time(report.TimeMs)}, {HumanSize.Format(report.StoredBytes)}.",
+            $"Backed up {Count(report.Shards, "shard")} and {Count(report.Users, "user")} as of {Time(report.TimeMs)}, {ByteSizeFormatter.Format(report.StoredBytes)}.",
             .. If(!report.IsOrdered, Unordered),
         ],
         () => new()
@@ -33,7 +33,7 @@ internal static class JobResults
     public static JobResult Of(ArchiveListing listing)
     {
         var ranges = listing.Ranges.Select(range => (AtMs: range.FromMs, Text:
-            $"{(range.IsContinuous ? $"to {Time(range.ToMs)}" : "single backup")}, {Count(range.Shards, "shard")}, {HumanSize.Format(range.Bytes)}"));
+            $"{(range.IsContinuous ? $"to {Time(range.ToMs)}" : "single backup")}, {Count(range.Shards, "shard")}, {ByteSizeFormatter.Format(range.Bytes)}"));
         var flushes = listing.Flushes.Select(flush => (AtMs: flush.TimeMs, Text:
             $"{flush.Command}{(flush.Database is { } database ? $" of database {database}" : "")}{(flush.Client.Length > 0 ? $" by {flush.Client}" : "")}"));
         return new(
@@ -76,7 +76,7 @@ internal static class JobResults
             {
                 { IsIntact: false } => $"Not all of the archive can be restored: {Count(report.Problems.Count, "problem")}.",
                 { Points: 0 } => "The archive has no complete backup.",
-                _ => $"The archive is intact: {Count(report.Files, "file")}, {HumanSize.Format(report.Bytes)}, {Count(report.Points, "restore point")}.",
+                _ => $"The archive is intact: {Count(report.Files, "file")}, {ByteSizeFormatter.Format(report.Bytes)}, {Count(report.Points, "restore point")}.",
             },
         ],
         () => new()

@@ -27,7 +27,7 @@ internal sealed class MetricsOption
     }
 
     /// <summary>Opens the metrics port; null if the option is not given.</summary>
-    public HttpPort? Open(JobRun run)
+    public HttpPort? Open(BackupJobContext run)
     {
         if (run.Arguments.GetValue(_address) is not { } text)
         {
@@ -51,7 +51,7 @@ internal sealed class MetricsOption
         }
     }
 
-    private HttpResponse Describe(JobRun run, long startedAtMs)
+    private HttpResponse Describe(BackupJobContext run, long startedAtMs)
     {
         var (metrics, untilMs) = (new PrometheusText(), run.Progress.CompleteUntilMs);
 

@@ -26,7 +26,7 @@ internal static class RestoreCommand
         var command = new Command("restore", "Write a backup into a cluster with any number of shards.") { source, at, replace, dryRun, match };
         var store = new ArchiveStoreOption(command);
         var to = new ServerOptions(command, "--to");
-        return JobRun.Attach(command,
+        return BackupJobContext.Attach(command,
             "Interrupted. If anything was written, the target has a key akkakv:restore-incomplete:* on each shard. Run the same command again.", async run =>
         {
             var (parsed, sources) = (run.Arguments, run.Arguments.GetRequiredValue(source));

@@ -37,7 +37,7 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
             return (url is null ? await TryRespAsync(port, deadline.Token).ConfigureAwait(false) : null)
                 ?? await GetAsync(url ?? new Uri($"http://{port}/"), deadline.Token).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is HttpRequestException || Connector.IsFailure(e))
+        catch (Exception e) when (e is HttpRequestException || TcpConnector.IsFailure(e))
         {
             throw new AdminException(e switch
             {

@@ -61,7 +61,7 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
 
     private static string Count(long? count, string noun) => $"{Number(count)} {noun}{(count == 1 ? "" : "s")}";
 
-    private static string Size(long? bytes) => bytes is { } known ? HumanSize.Format(known) : "?";
+    private static string Size(long? bytes) => bytes is { } known ? ByteSizeFormatter.Format(known) : "?";
 
     private static string Memory(SizeAndLoadFigures figures) =>
         figures.MaxMemoryBytes > 0 ? $"{Size(figures.MemoryBytes)} ({100 * figures.MemoryBytes / figures.MaxMemoryBytes}%)" : Size(figures.MemoryBytes);

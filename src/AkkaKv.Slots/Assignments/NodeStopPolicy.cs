@@ -15,7 +15,7 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepair repair, Shard
     public bool IsBeingReplaced(string shardName, long now) => _relieved.TryGetValue(shardName, out var at) && now - at < ShardAssignmentTimeouts.SilenceMaxMs;
 
     /// <summary>Answers a data node's request to stop; see <see cref="ShardAssigner.MayLeave"/>.</summary>
-    public LeaveVerdict? Decide(ShardNode node, string shardName, long waitedMs, ClusterView view, bool isNewCluster, long now)
+    public NodeStopDecision? Decide(ShardNode node, string shardName, long waitedMs, ClusterView view, bool isNewCluster, long now)
     {
         var since = roster.HearLeaving(node, now);
         if (IsEmptied(shardName, now))
@@ -25,56 +25,56 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepair repair, Shard
 
         if (waitedMs < times.StaggerMs || !times.IsWarm(now))
         {
-            return LeaveVerdict.Stay;
+            return NodeStopDecision.Stay;
         }
 
         if (view.Map is null)
         {
-            return isNewCluster ? LeaveVerdict.Go : null;
+            return isNewCluster ? NodeStopDecision.Go : null;
         }
 
         if (view.Find(shardName) is not { } shard)
         {
-            return view.HasOrAwaitsSlots(shardName) ? null : LeaveVerdict.Go;
+            return view.HasOrAwaitsSlots(shardName) ? null : NodeStopDecision.Go;
         }
 
         if (!view.HasOrAwaitsSlots(shard.Name) || roster.IsSurplus(node, shard, now))
         {
-            return LeaveVerdict.GoAndRelease;
+            return NodeStopDecision.GoAndRelease;
         }
 
         // Wait to see whether the shard's other nodes also ask to stop: if so, the shard needs every node until its slots have moved. Both waits are checked, because the node may have been asking long before this sentinel first heard it.
         if (waitedMs < times.StaggerMs + ShardAssignmentTimeouts.GatherMs || now - since < ShardAssignmentTimeouts.GatherMs)
         {
-            return LeaveVerdict.Stay;
+            return NodeStopDecision.Stay;
         }
 
         if (!roster.KnowsMembers(shard.Name, now))
         {
-            return LeaveVerdict.Stay;
+            return NodeStopDecision.Stay;
         }
 
         if (!roster.KeepsWorking(shard, now))
         {
-            return repair.IsRefilling(shard.Name, now) ? LeaveVerdict.Stay : DecideForStoppingShard(node, shard, view, now);
+            return repair.IsRefilling(shard.Name, now) ? NodeStopDecision.Stay : DecideForStoppingShard(node, shard, view, now);
         }
 
         var complete = roster.Staying(shard, now).Where(one => roster.IsUpToDate(one, shard, since, now) && !roster.MayLackWrites(one, shard, now));
-        return roster.IsMajority(shard, complete) ? LeaveVerdict.Go : LeaveVerdict.Stay;
+        return roster.IsMajority(shard, complete) ? NodeStopDecision.Go : NodeStopDecision.Stay;
     }
 
-    private LeaveVerdict DecideForStoppingShard(ShardNode node, Shard shard, ClusterView view, long now)
+    private NodeStopDecision DecideForStoppingShard(ShardNode node, Shard shard, ClusterView view, long now)
     {
         if (!view.Shards.Any(other => other.Name != shard.Name && !IsEmptied(other.Name, now) && roster.KeepsWorking(other, now))
             && !MergesIntoAnother(shard, view, now))
         {
             if (!HasReplacement(shard, view, now))
             {
-                return MayTakeOverLater(shard, view, now) ? LeaveVerdict.Stay : LetGoWithSlots(node, shard);
+                return MayTakeOverLater(shard, view, now) ? NodeStopDecision.Stay : LetGoWithSlots(node, shard);
             }
 
             _relieved[shard.Name] = now;
-            return LeaveVerdict.Stay;
+            return NodeStopDecision.Stay;
         }
 
         if (!IsEmptied(shard.Name, now))
@@ -83,7 +83,7 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepair repair, Shard
         }
 
         _emptied[shard.Name] = now;
-        return LeaveVerdict.Stay;
+        return NodeStopDecision.Stay;
     }
 
     /// <summary>
@@ -102,10 +102,10 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepair repair, Shard
     /// Lets a node stop although its shard has slots, because the whole cluster seems to be stopping. This is logged, so that an operator who only meant to
     /// remove this node learns that it is still needed.
     /// </summary>
-    private LeaveVerdict LetGoWithSlots(ShardNode node, Shard shard)
+    private NodeStopDecision LetGoWithSlots(ShardNode node, Shard shard)
     {
         effects.Log($"{node} may stop, but {shard.Name} keeps its slots, because no other shard keeps running. Start the node again to serve them");
-        return LeaveVerdict.Go;
+        return NodeStopDecision.Go;
     }
 
     /// <summary>

@@ -153,7 +153,7 @@ public sealed class ShardAssigner
     /// <returns>
     /// Whether the node may stop; null if this sentinel does not know enough. The sentinel then sends no answer, and the node treats it as absent.
     /// </returns>
-    public LeaveVerdict? MayLeave(ShardNode node, string shardName, long waitedMs, ClusterView view, long now)
+    public NodeStopDecision? MayLeave(ShardNode node, string shardName, long waitedMs, ClusterView view, long now)
     {
         _times.Start(now);
         return _leaving.Decide(node, shardName, waitedMs, view, _isNew, now);

@@ -17,8 +17,8 @@ internal sealed record BackupOptions(string Program, string[] Parts, int Keys, i
 
     private static readonly Dictionary<string, Action<BackupOptions>> Measurements = new()
     {
-        ["wait"] = BackupSourceCosts.MeasureWaits,
-        ["follow"] = BackupSourceCosts.MeasureFollower,
+        ["wait"] = BackupImpactBenchmark.MeasureWaits,
+        ["follow"] = BackupImpactBenchmark.MeasureFollower,
         ["restore"] = BackupToolCosts.MeasureRestore,
         ["memory"] = BackupToolCosts.MeasureMemory,
     };

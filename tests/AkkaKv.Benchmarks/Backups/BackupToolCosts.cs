@@ -17,7 +17,7 @@ internal static class BackupToolCosts
         }
 
         var file = new FileInfo(Directory.GetFiles(archive.Path, "*.rdb", SearchOption.AllDirectories).Single());
-        string[] peers = [.. ((string[])[PeerServerPrograms.Redis, PeerServerPrograms.Valkey]).Where(peer => RedisBenchmark.CanCompare(peer))];
+        string[] peers = [.. ((string[])[ComparedServerExecutables.Redis, ComparedServerExecutables.Valkey]).Where(peer => RedisBenchmark.CanCompare(peer))];
         var table = new MeasurementTable();
         for (var round = 0; round < options.Rounds; round++)
         {

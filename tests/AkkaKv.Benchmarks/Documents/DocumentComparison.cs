@@ -61,7 +61,7 @@ internal static class DocumentComparison
 
     private static void CompareRates(DocumentOptions options)
     {
-        var processors = new ProcessorSplit();
+        var processors = new CpuAffinityAssignment();
         processors.MoveToServers();
         using var server = ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save=");
         processors.MoveToGenerator();

@@ -25,7 +25,7 @@ internal sealed class StubEngineHost : IServerControl, IReplicationControl, IRep
 
     public long Offset { get; private set; }
 
-    public ConnectionBuffers Buffers => default;
+    public ConnectionBufferSizes Buffers => default;
 
     public void Append(ReadOnlySpan<byte> bytes) => Offset += bytes.Length;
 

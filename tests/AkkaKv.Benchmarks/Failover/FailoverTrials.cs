@@ -36,7 +36,7 @@ internal sealed class FailoverTrials : IDisposable
         }
         else
         {
-            _processes.AddRange(HostedTopology.Plan(network, options, _directory).Select(Start));
+            _processes.AddRange(MultiHostTopology.Plan(network, options, _directory).Select(Start));
         }
     }
 
@@ -101,7 +101,7 @@ internal sealed class FailoverTrials : IDisposable
     private void Run()
     {
         Await("the topology", () => ReplicasOnline() == 2);
-        using var writer = new RouterWriter(_options.BasePort);
+        using var writer = new WriteGapMeasuringClient(_options.BasePort);
         WriteGapTable.WriteHeader();
         foreach (var kind in _options.Kinds)
         {
@@ -125,7 +125,7 @@ internal sealed class FailoverTrials : IDisposable
     }
 
     /// <summary>Runs one failover, and waits until the old master returns as a replica.</summary>
-    private (double GapMs, string Phases) Replace(FailoverKind kind, RouterWriter writer)
+    private (double GapMs, string Phases) Replace(FailoverKind kind, WriteGapMeasuringClient writer)
     {
         Await("both replicas", () => ReplicasOnline() == 2);
         Thread.Sleep(Settling);

@@ -31,7 +31,7 @@ internal static class GcPauseProbe
             longest.AddRange(Measure([("single node", node.Port)], options));
         }
 
-        using (var local = new LocalProcesses(options.AkkaKvProgram, options.BasePort))
+        using (var local = new LocalClusterProcesses(options.AkkaKvProgram, options.BasePort))
         {
             var port = local.MasterPort(0);
             longest.AddRange(Measure([("quorum's master", port), ("first replica", port + 1), ("second replica", port + 2)], options));

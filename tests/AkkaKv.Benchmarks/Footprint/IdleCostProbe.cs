@@ -12,9 +12,9 @@ internal static class IdleCostProbe
     public static int Execute(FootprintOptions options)
     {
         using var node = ServerProcess.StartAkkaKv(options.AkkaKvProgram);
-        using var redis = PeerServerPrograms.IsAvailable(PeerServerPrograms.Redis) ? ServerProcess.StartPeer(PeerServerPrograms.Redis) : null;
-        using var valkey = PeerServerPrograms.IsAvailable(PeerServerPrograms.Valkey) ? ServerProcess.StartPeer(PeerServerPrograms.Valkey) : null;
-        using var local = new LocalProcesses(options.AkkaKvProgram, options.BasePort);
+        using var redis = ComparedServerExecutables.IsAvailable(ComparedServerExecutables.Redis) ? ServerProcess.StartPeer(ComparedServerExecutables.Redis) : null;
+        using var valkey = ComparedServerExecutables.IsAvailable(ComparedServerExecutables.Valkey) ? ServerProcess.StartPeer(ComparedServerExecutables.Valkey) : null;
+        using var local = new LocalClusterProcesses(options.AkkaKvProgram, options.BasePort);
         ServerProcess[] servers = [.. new[] { node, redis, valkey }.OfType<ServerProcess>()];
         Thread.Sleep(options.Time);
         var costs = Measure([.. servers.Select(server => server.Id), .. local.Members.Select(member => member.Id)], options.Time);
@@ -23,7 +23,7 @@ internal static class IdleCostProbe
         MarkdownTable.Header("", "processes", "% of a core", "resident, MB", "proportional, MB");
         foreach (var server in servers)
         {
-            Show($"{PeerServerPrograms.Describe(server)}, empty", [costs[server.Id]]);
+            Show($"{ComparedServerExecutables.Describe(server)}, empty", [costs[server.Id]]);
         }
 
         IdleResourceUse[] whole = [.. local.Members.Select(member => costs[member.Id])];

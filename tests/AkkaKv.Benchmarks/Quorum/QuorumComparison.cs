@@ -56,7 +56,7 @@ internal static class QuorumComparison
 
     private static List<QuorumMeasurement> MeasureLocal(QuorumOptions options, params string[] sets)
     {
-        using var topology = new LocalProcesses(options.AkkaKvProgram, options.BasePort, sets);
+        using var topology = new LocalClusterProcesses(options.AkkaKvProgram, options.BasePort, sets);
         return Measure(topology.MasterPort(0), options, behindSet: "", () => topology.ProcessorTime("master") + topology.ProcessorTime("replica"));
     }
 

@@ -5,7 +5,7 @@ using AkkaKv.Benchmarks.SideBySide;
 namespace AkkaKv.Benchmarks.Rates;
 
 /// <summary>A server's role in the comparison.</summary>
-internal enum ComparisonRole
+internal enum ComparedServerKind
 {
     Ours,
     Before,
@@ -34,14 +34,14 @@ internal sealed class ComparedServer : IDisposable
     private long _added;
     private long _removed;
 
-    public ComparedServer(ComparisonRole side, ServerProcess server, SideBySideOptions options)
+    public ComparedServer(ComparedServerKind side, ServerProcess server, SideBySideOptions options)
     {
         (Side, _server, _options) = (side, server, options);
-        Name = side switch { ComparisonRole.Before => "before", ComparisonRole.Floor => "floor", _ => PeerServerPrograms.Describe(server) };
+        Name = side switch { ComparedServerKind.Before => "before", ComparedServerKind.Floor => "floor", _ => ComparedServerExecutables.Describe(server) };
         server.Freeze(true);
     }
 
-    public ComparisonRole Side { get; }
+    public ComparedServerKind Side { get; }
 
     public string Name { get; }
 
@@ -77,7 +77,7 @@ internal sealed class ComparedServer : IDisposable
 
         var isFirst = _test is null;
         _test = test;
-        if (Side == ComparisonRole.Garnet && !test.IsLarge && IsTooSlow())
+        if (Side == ComparedServerKind.Garnet && !test.IsLarge && IsTooSlow())
         {
             return $"more than {TooSlowMicroseconds} µs for a request";
         }
@@ -108,7 +108,7 @@ internal sealed class ComparedServer : IDisposable
     /// <summary>Loads the server until .NET has optimised its hot code: the request path during the first test, and later each command's own code.</summary>
     private void WarmUp(bool isFirst)
     {
-        if (Side is ComparisonRole.Peer or ComparisonRole.Floor)
+        if (Side is ComparedServerKind.Peer or ComparedServerKind.Floor)
         {
             LoadFor(_options.WarmUp / 3, _options.Pipelines);
             return;
@@ -149,7 +149,7 @@ internal sealed class ComparedServer : IDisposable
     }
 
     // Builds the test's request batch. For the no-op server XADD's asterisk is replaced, because it would be counted as another request.
-    private RequestBatch Batch(int pipeline) => new(Side == ComparisonRole.Floor ? Test.Request.Replace('*', '0') : Test.Request, pipeline, Keys);
+    private RequestBatch Batch(int pipeline) => new(Side == ComparedServerKind.Floor ? Test.Request.Replace('*', '0') : Test.Request, pipeline, Keys);
 
     private void RestoreData()
     {
@@ -159,7 +159,7 @@ internal sealed class ComparedServer : IDisposable
             using var connection = new RespConnection(_server.Port);
             connection.Call("DEL", Test.Request.Split(' ')[1]);
         }
-        else if (Test.Fill is { } fill && missing > 0 && Side != ComparisonRole.Floor)
+        else if (Test.Fill is { } fill && missing > 0 && Side != ComparedServerKind.Floor)
         {
             LoadGenerator.Fill(_server.Port, fill, missing, first: _added);
         }

@@ -20,7 +20,7 @@ internal static class RateComparison
         var failures = new List<string>();
         try
         {
-            var split = options.SharesProcessors ? null : new ProcessorSplit();
+            var split = options.SharesProcessors ? null : new CpuAffinityAssignment();
             split?.MoveToServers();
             foreach (var (side, server) in Start(options))
             {
@@ -60,49 +60,49 @@ internal static class RateComparison
 
     private static void RecordGoals(List<ThroughputCaseResult> cases)
     {
-        PerformanceGoal.RequestTime.Record(At(1, one => one.ProcessorOver(ComparisonRole.Peer)));
-        PerformanceGoal.RateAt16.Record(At(16, one => one.RateOver(ComparisonRole.Peer)));
-        PerformanceGoal.RateAt64.Record(At(64, one => one.RateOver(ComparisonRole.Peer)));
+        PerformanceGoal.RequestTime.Record(At(1, one => one.ProcessorOver(ComparedServerKind.Peer)));
+        PerformanceGoal.RateAt16.Record(At(16, one => one.RateOver(ComparedServerKind.Peer)));
+        PerformanceGoal.RateAt64.Record(At(64, one => one.RateOver(ComparedServerKind.Peer)));
         PerformanceGoal.RateOverGarnet.Record(cases.Where(one => one.Pipeline > 1)
-            .Select(one => ($"{one.Test.Name} -P {one.Pipeline}", one.RateOver(ComparisonRole.Garnet)?.Median ?? double.NaN)));
+            .Select(one => ($"{one.Test.Name} -P {one.Pipeline}", one.RateOver(ComparedServerKind.Garnet)?.Median ?? double.NaN)));
 
         IEnumerable<(string, double)> At(int pipeline, Func<ThroughputCaseResult, Estimate?> ratio) =>
             cases.Where(one => one.Pipeline == pipeline).Select(one => (one.Test.Name, ratio(one)?.Median ?? double.NaN));
     }
 
-    private static IEnumerable<(ComparisonRole, ServerProcess)> Start(SideBySideOptions options)
+    private static IEnumerable<(ComparedServerKind, ServerProcess)> Start(SideBySideOptions options)
     {
         if (options.AgainstItself)
         {
-            yield return (ComparisonRole.Ours, ServerProcess.StartPeer(PeerServerPrograms.Redis));
-            yield return (ComparisonRole.Peer, ServerProcess.StartPeer(PeerServerPrograms.Redis));
+            yield return (ComparedServerKind.Ours, ServerProcess.StartPeer(ComparedServerExecutables.Redis));
+            yield return (ComparedServerKind.Peer, ServerProcess.StartPeer(ComparedServerExecutables.Redis));
             yield break;
         }
 
-        yield return (ComparisonRole.Ours, ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="));
+        yield return (ComparedServerKind.Ours, ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="));
         if (options.Before.Length > 0)
         {
-            yield return (ComparisonRole.Before, ServerProcess.StartAkkaKv(options.Before, "akkakv.persistence.save="));
+            yield return (ComparedServerKind.Before, ServerProcess.StartAkkaKv(options.Before, "akkakv.persistence.save="));
         }
 
-        if (options.Peers.Contains("redis") && PeerServerPrograms.IsAvailable(PeerServerPrograms.Redis))
+        if (options.Peers.Contains("redis") && ComparedServerExecutables.IsAvailable(ComparedServerExecutables.Redis))
         {
-            yield return (ComparisonRole.Peer, ServerProcess.StartPeer(PeerServerPrograms.Redis));
+            yield return (ComparedServerKind.Peer, ServerProcess.StartPeer(ComparedServerExecutables.Redis));
         }
 
-        if (options.Peers.Contains("valkey") && PeerServerPrograms.IsAvailable(PeerServerPrograms.Valkey))
+        if (options.Peers.Contains("valkey") && ComparedServerExecutables.IsAvailable(ComparedServerExecutables.Valkey))
         {
-            yield return (ComparisonRole.Peer, ServerProcess.StartPeer(PeerServerPrograms.Valkey));
+            yield return (ComparedServerKind.Peer, ServerProcess.StartPeer(ComparedServerExecutables.Valkey));
         }
 
-        if (options.Peers.Contains("garnet") && PeerServerPrograms.IsAvailable(options.Garnet))
+        if (options.Peers.Contains("garnet") && ComparedServerExecutables.IsAvailable(options.Garnet))
         {
-            yield return (ComparisonRole.Garnet, ServerProcess.StartGarnet(options.Garnet));
+            yield return (ComparedServerKind.Garnet, ServerProcess.StartGarnet(options.Garnet));
         }
 
         if (options.Peers.Contains("floor"))
         {
-            yield return (ComparisonRole.Floor, ServerProcess.StartFloor());
+            yield return (ComparedServerKind.Floor, ServerProcess.StartFloor());
         }
     }
 

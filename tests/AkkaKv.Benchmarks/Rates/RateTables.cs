@@ -19,7 +19,7 @@ internal sealed class RateTables(List<ComparedServer> contenders, List<Throughpu
             Ratios are ours divided by theirs, with {Estimate.Bounds(options.Rounds)}.
             † The server was busy less than {ServerMeasurements.Saturated * 100:F0} % of the time, so the load generator or the machine limited its rate.
             """);
-        if (!options.SharesProcessors && contenders.Any(contender => contender.Side == ComparisonRole.Garnet))
+        if (!options.SharesProcessors && contenders.Any(contender => contender.Side == ComparedServerKind.Garnet))
         {
             Console.WriteLine("Garnet serves from several threads; on a machine with few processors, judge it with --shared.");
         }
@@ -44,14 +44,14 @@ internal sealed class RateTables(List<ComparedServer> contenders, List<Throughpu
 
     private IEnumerable<(string Title, Func<ThroughputCaseResult, Estimate?> Ratio)> RatioColumns()
     {
-        yield return ("rate / before", one => one.RateOver(ComparisonRole.Before));
-        yield return ("time / before", one => one.ProcessorOver(ComparisonRole.Before));
-        yield return ("rate / best peer", one => one.RateOver(ComparisonRole.Peer));
-        yield return ("time / best peer", one => one.ProcessorOver(ComparisonRole.Peer));
-        yield return ("rate / Garnet", one => one.RateOver(ComparisonRole.Garnet));
+        yield return ("rate / before", one => one.RateOver(ComparedServerKind.Before));
+        yield return ("time / before", one => one.ProcessorOver(ComparedServerKind.Before));
+        yield return ("rate / best peer", one => one.RateOver(ComparedServerKind.Peer));
+        yield return ("time / best peer", one => one.ProcessorOver(ComparedServerKind.Peer));
+        yield return ("rate / Garnet", one => one.RateOver(ComparedServerKind.Garnet));
         if (options.Tests.Any(test => test.IsLarge))
         {
-            yield return ("p99 / best peer", one => one.CostOver(ComparisonRole.Peer, sample => sample.P99Ms));
+            yield return ("p99 / best peer", one => one.CostOver(ComparedServerKind.Peer, sample => sample.P99Ms));
         }
     }
 

@@ -25,21 +25,21 @@ internal sealed record ServerMeasurements(ComparedServer Server, List<RoundMeasu
 internal sealed record ThroughputCaseResult(RateTest Test, int Pipeline, ServerMeasurements[] Series)
 {
     /// <summary>AkkaKv's rate divided by that of the fastest server in the given role; null if no such server took part.</summary>
-    public Estimate? RateOver(ComparisonRole side) => Over(On(side).MaxBy(series => series.Median(sample => sample.Rate)), sample => sample.Rate);
+    public Estimate? RateOver(ComparedServerKind side) => Over(On(side).MaxBy(series => series.Median(sample => sample.Rate)), sample => sample.Rate);
 
     /// <summary>AkkaKv's processor time divided by that of the cheapest server in the given role.</summary>
-    public Estimate? ProcessorOver(ComparisonRole side) => CostOver(side, sample => sample.ProcessorMicroseconds);
+    public Estimate? ProcessorOver(ComparedServerKind side) => CostOver(side, sample => sample.ProcessorMicroseconds);
 
     /// <summary>
     /// AkkaKv's cost divided by that of the cheapest server in the given role. The medians choose that server: the best of each round would count noise in its
     /// favour.
     /// </summary>
-    public Estimate? CostOver(ComparisonRole side, Func<RoundMeasurement, double> cost) => Over(On(side).MinBy(series => series.Median(cost)), cost);
+    public Estimate? CostOver(ComparedServerKind side, Func<RoundMeasurement, double> cost) => Over(On(side).MinBy(series => series.Median(cost)), cost);
 
-    public IEnumerable<ServerMeasurements> On(ComparisonRole side) => Series.Where(series => series.Server.Side == side);
+    public IEnumerable<ServerMeasurements> On(ComparedServerKind side) => Series.Where(series => series.Server.Side == side);
 
     private Estimate? Over(ServerMeasurements? other, Func<RoundMeasurement, double> figure) =>
-        other is not null && On(ComparisonRole.Ours).SingleOrDefault() is { } ours
+        other is not null && On(ComparedServerKind.Ours).SingleOrDefault() is { } ours
         ? Estimate.Of(ours.Rounds.Zip(other.Rounds, (mine, theirs) => figure(mine) / figure(theirs)))
         : null;
 }

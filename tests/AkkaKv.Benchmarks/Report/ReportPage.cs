@@ -19,7 +19,7 @@ internal sealed class ReportPage
         Setup =
             $"""
             - AkkaKv on {RuntimeInformation.FrameworkDescription}.
-            - Peers: {string.Join(", ", ((string[])[PeerServerPrograms.Redis, PeerServerPrograms.Valkey, PeerServerPrograms.Garnet]).Select(VersionOf))}. `redis-server` in a table is the first.
+            - Peers: {string.Join(", ", ((string[])[ComparedServerExecutables.Redis, ComparedServerExecutables.Valkey, ComparedServerExecutables.Garnet]).Select(VersionOf))}. `redis-server` in a table is the first.
             - Machine: {Environment.ProcessorCount} processors ({ProcessorModel()}), which servers and clients share; Linux {Environment.OSVersion.Version.ToString(2)}.
             """;
         using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -64,13 +64,13 @@ internal sealed class ReportPage
 
     private static string VersionOf(string peer)
     {
-        if (PeerServerPrograms.Find(peer) is null)
+        if (ComparedServerExecutables.Find(peer) is null)
         {
             return $"{peer} (not installed)";
         }
 
-        using var server = peer == PeerServerPrograms.Garnet ? ServerProcess.StartGarnet(peer) : ServerProcess.StartPeer(peer);
-        return PeerServerPrograms.Describe(server);
+        using var server = peer == ComparedServerExecutables.Garnet ? ServerProcess.StartGarnet(peer) : ServerProcess.StartPeer(peer);
+        return ComparedServerExecutables.Describe(server);
     }
 
     private static string ProcessorModel() =>

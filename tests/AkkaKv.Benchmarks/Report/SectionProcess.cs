@@ -54,7 +54,7 @@ internal static class SectionProcess
     {
         foreach (var program in RedisPrograms)
         {
-            if (PeerServerPrograms.Find(program + PeerServerPrograms.RedisSuffix) is { } path)
+            if (ComparedServerExecutables.Find(program + ComparedServerExecutables.RedisSuffix) is { } path)
             {
                 File.CreateSymbolicLink(Path.Combine(directory, program), path);
             }

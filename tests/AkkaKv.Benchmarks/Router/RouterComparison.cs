@@ -21,7 +21,7 @@ internal static class RouterComparison
             return 0;
         }
 
-        using var topology = new LocalProcesses(options.AkkaKvProgram, options.BasePort, "--replicas", "0");
+        using var topology = new LocalClusterProcesses(options.AkkaKvProgram, options.BasePort, "--replicas", "0");
         using (var master = new RespConnection(topology.MasterPort(0)))
         {
             master.FillNumbered(BenchmarkTest.KeySpace);
@@ -66,7 +66,7 @@ internal static class RouterComparison
         return 0;
     }
 
-    private static RouterMeasurement Measure(LocalProcesses topology, int port, BenchmarkTest test, int pipeline, int requests)
+    private static RouterMeasurement Measure(LocalClusterProcesses topology, int port, BenchmarkTest test, int pipeline, int requests)
     {
         var (masterBefore, routerBefore) = (topology.Average("master", Microseconds), topology.Average("router", Microseconds));
         var rate = RedisBenchmark.Rate(port, test, pipeline, requests);

@@ -31,10 +31,10 @@ internal static class MemoryComparison
         Func<ServerProcess>[] starts =
         [
             () => ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="),
-            .. ((string[])[PeerServerPrograms.Redis, PeerServerPrograms.Valkey]).Where(PeerServerPrograms.IsAvailable)
+            .. ((string[])[ComparedServerExecutables.Redis, ComparedServerExecutables.Valkey]).Where(ComparedServerExecutables.IsAvailable)
                 .Select(peer => (Func<ServerProcess>)(() => ServerProcess.StartPeer(peer))),
         ];
-        MarkdownTable.Header(["resident bytes each (`used_memory`)", .. OnEach(starts, PeerServerPrograms.Describe), "resident, ours / best peer"]);
+        MarkdownTable.Header(["resident bytes each (`used_memory`)", .. OnEach(starts, ComparedServerExecutables.Describe), "resident, ours / best peer"]);
         var ratios = new List<(string, double)>();
         foreach (var kind in Kinds.Where(kind => options.Kinds.Contains(kind.Name)))
         {

@@ -20,7 +20,7 @@ internal static class RedisBenchmark
         return missing.Length == 0;
     }
 
-    public static bool IsInstalled(string program) => PeerServerPrograms.Find(program) is not null;
+    public static bool IsInstalled(string program) => ComparedServerExecutables.Find(program) is not null;
 
     /// <summary>Requests a second of one test, after the data set has been replaced by the test's keys.</summary>
     public static double RateOnFreshKeys(ServerProcess server, BenchmarkTest test, int pipeline, int requests)

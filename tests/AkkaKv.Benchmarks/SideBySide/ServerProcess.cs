@@ -20,7 +20,7 @@ internal sealed class ServerProcess : IDisposable
 
     private ServerProcess(string name, int port, string program, string directory, string[] arguments)
     {
-        if (PeerServerPrograms.Find(program) is null)
+        if (ComparedServerExecutables.Find(program) is null)
         {
             Directory.Delete(directory);
             throw new InvalidOperationException(
@@ -78,7 +78,7 @@ internal sealed class ServerProcess : IDisposable
     public static ServerProcess StartGarnet(string program)
     {
         var (port, directory) = (FreePort(), Directory.CreateTempSubdirectory("akkakv-bench-").FullName);
-        return new ServerProcess(PeerServerPrograms.Garnet, port, program, directory, ["--bind", "127.0.0.1", "--port", $"{port}"]);
+        return new ServerProcess(ComparedServerExecutables.Garnet, port, program, directory, ["--bind", "127.0.0.1", "--port", $"{port}"]);
     }
 
     /// <summary>Starts a <see cref="Rates.NoOpServer"/>.</summary>

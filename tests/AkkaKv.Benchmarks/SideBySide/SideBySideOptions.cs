@@ -84,7 +84,7 @@ internal sealed record SideBySideOptions
                 .SelectMany(name => name == "large" ? RateTest.Large : [RateTest.Find(name) ?? throw arguments.Wrong($"'{name}' is no test.")])],
             Pipelines = arguments.Numbers("--pipelines", [1, 16, 64], max: 10_000),
             AgainstItself = arguments.Flag("--against-itself"),
-            Garnet = arguments.Text("--garnet", SideBySide.PeerServerPrograms.Garnet),
+            Garnet = arguments.Text("--garnet", SideBySide.ComparedServerExecutables.Garnet),
         };
         var connections = arguments.Number("--connections", 0, max: 10_000);
         arguments.End();

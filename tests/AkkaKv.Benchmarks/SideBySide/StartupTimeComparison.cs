@@ -3,7 +3,7 @@ namespace AkkaKv.Benchmarks.SideBySide;
 /// <summary>The time from starting a server's process to its first reply: an AkkaKv node and redis-server in turn.</summary>
 internal static class StartupTimeComparison
 {
-    public static int Execute(StartOptions options)
+    public static int Execute(StartupBenchmarkOptions options)
     {
         var hasRedis = RedisBenchmark.CanCompare("redis-server");
         var table = new ComparisonTable();

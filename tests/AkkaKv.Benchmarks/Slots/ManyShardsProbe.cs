@@ -40,7 +40,7 @@ internal static class ManyShardsProbe
         return 0;
     }
 
-    private static void ShowRest(LocalProcesses topology, ShardsOptions options)
+    private static void ShowRest(LocalClusterProcesses topology, ShardsOptions options)
     {
         var rounds = options.Rounds;
         var shares = new List<double[]>();
@@ -73,7 +73,7 @@ internal static class ManyShardsProbe
         double[] Seconds() => [.. Roles.Select(role => topology.Average(role, process => ChildProcesses.ProcessorTime(process).TotalSeconds))];
     }
 
-    private static void ShowFailovers(LocalProcesses topology, ShardsOptions options)
+    private static void ShowFailovers(LocalClusterProcesses topology, ShardsOptions options)
     {
         var tags = ClusterWriter.FindTags(KeySlot.Count);
         Console.WriteLine();
@@ -93,6 +93,6 @@ internal static class ManyShardsProbe
         }
 
         // The slot in the middle of the shard's range.
-        RouterWriter WriterAt(int shard) => new(topology.RouterPort, $"{{{tags[(int)((shard + 0.5) * KeySlot.Count / options.Shards)]}}}");
+        WriteGapMeasuringClient WriterAt(int shard) => new(topology.RouterPort, $"{{{tags[(int)((shard + 0.5) * KeySlot.Count / options.Shards)]}}}");
     }
 }

@@ -44,11 +44,11 @@ internal static class ShardsComparison
         }
 
         using var one = options.Start(1, options.BasePort);
-        using var several = options.Start(options.Shards, options.BasePort + LocalProcesses.ShardOffset);
+        using var several = options.Start(options.Shards, options.BasePort + LocalClusterProcesses.ShardOffset);
         var hasRedis = options.Keys >= KeysPerShard && options.Shards >= RedisMastersMin && RedisBenchmark.IsInstalled("redis-server")
             && RedisBenchmark.IsInstalled("redis-cli");
         using var redis = hasRedis ? ServerProcess.StartRedis() : null;
-        using var redisCluster = hasRedis ? new RedisCluster(options.Shards, options.BasePort + ((options.Shards + 1) * LocalProcesses.ShardOffset)) : null;
+        using var redisCluster = hasRedis ? new RedisCluster(options.Shards, options.BasePort + ((options.Shards + 1) * LocalClusterProcesses.ShardOffset)) : null;
         Console.WriteLine(
             $"Medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors; in brackets {Estimate.Bounds(options.Rounds)}.");
         var columns = hasRedis ? .. : ..^1;
@@ -75,7 +75,7 @@ internal static class ShardsComparison
                     () => PairedRates.Measure(options.Rounds, () => Rate(redis.Port, toOne), () => Rate(redisCluster.Port(0), toSeveral))));
             Row($"{name} -P {pipeline} {words}, thousand/s", $"{ours.First / 1000:F1}", $"{ours.Second / 1000:F1}", ours.Ratio, theirs?.Ratio ?? "");
 
-            int PortOf(LocalProcesses topology) => way == ClientPath.Router ? topology.RouterPort : topology.MasterPort(0);
+            int PortOf(LocalClusterProcesses topology) => way == ClientPath.Router ? topology.RouterPort : topology.MasterPort(0);
 
             double Rate(int port, BenchmarkTest of) =>
                 RedisBenchmark.Rate(port, of, pipeline, (int)Math.Max(1000, (long)requests * options.Keys / KeysPerShard));
@@ -88,7 +88,7 @@ internal static class ShardsComparison
 
     private static BenchmarkTest With(BenchmarkTest test, params string[] arguments) => test with { Arguments = [.. arguments, .. test.Arguments] };
 
-    private static double BytesPerKey(LocalProcesses topology, int keys)
+    private static double BytesPerKey(LocalClusterProcesses topology, int keys)
     {
         using var router = new RespConnection(topology.RouterPort);
         router.FillNumbered(keys);

@@ -31,5 +31,5 @@ internal sealed record ShardsOptions(string AkkaKvProgram, int Shards, int Nodes
     }
 
     /// <summary>Starts a topology with the given number of shards.</summary>
-    public LocalProcesses Start(int shards, int basePort) => new(AkkaKvProgram, basePort, "--shards", $"{shards}", "--replicas", $"{Nodes - 1}");
+    public LocalClusterProcesses Start(int shards, int basePort) => new(AkkaKvProgram, basePort, "--shards", $"{shards}", "--replicas", $"{Nodes - 1}");
 }

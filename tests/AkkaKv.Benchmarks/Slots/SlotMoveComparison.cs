@@ -43,7 +43,7 @@ internal static class SlotMoveComparison
 
     private static SlotMoveMeasurement MeasureLocal(SlotsOptions options)
     {
-        using var topology = new LocalProcesses(options.AkkaKvProgram, options.BasePort, "--shards", "3", "--replicas", "0");
+        using var topology = new LocalClusterProcesses(options.AkkaKvProgram, options.BasePort, "--shards", "3", "--replicas", "0");
         var (from, to) = (topology.MasterPort(0), topology.MasterPort(1));
         ClusterState.AwaitOk(from);
         return Measure(options, from, () =>

@@ -12,7 +12,7 @@ internal static class VectorComparison
 
     public static int Execute(VectorOptions options)
     {
-        var processors = new ProcessorSplit();
+        var processors = new CpuAffinityAssignment();
         var isFloat = options.Quantization.Equals("NOQUANT", StringComparison.OrdinalIgnoreCase);
         List<(string, double)> rateRatios = [], costRatios = [];
         MarkdownTable.Header($"{options.Count:N0} vectors, {options.Quantization}", "server", "build, seconds", "resident bytes each (`used_memory`)", "EF",

@@ -23,7 +23,7 @@ internal sealed record VectorOptions(string AkkaKvProgram, string RedisProgram, 
         var arguments = new BenchmarkArguments(given, Usage);
         var quick = arguments.Flag("--quick");
         var options = new VectorOptions(
-            arguments.Text("--akkakv", SideBySideOptions.BuiltProgram), arguments.Text("--redis", PeerServerPrograms.Redis),
+            arguments.Text("--akkakv", SideBySideOptions.BuiltProgram), arguments.Text("--redis", ComparedServerExecutables.Redis),
             arguments.Number("--count", quick ? 2000 : 100_000),
             arguments.Numbers("--dimensions", quick ? [32] : [128, 768], max: 16_384), arguments.Text("--quantization", "Q8"),
             arguments.Number("--rounds", quick ? 1 : 15, max: 1000));

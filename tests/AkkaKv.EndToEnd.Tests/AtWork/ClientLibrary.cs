@@ -25,7 +25,7 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
         new("phpredis", "php", "clients-at-work/at_work.php", "-r", "exit(class_exists('Redis') ? 0 : 1);"),
     ];
 
-    /// <summary>The libraries that support Redis Cluster, with the scripts that a <see cref="ClusterCounter"/> drives.</summary>
+    /// <summary>The libraries that support Redis Cluster, with the scripts that a <see cref="ClusterCounterClient"/> drives.</summary>
     public static IReadOnlyList<ClientLibrary> OfClusters { get; } =
     [
         new("ioredis", "node", "node-clients/counter.mjs"),
@@ -46,7 +46,7 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
     {
         if (Probe.Length == 0)
         {
-            return NodeScripts.WhyMissing();
+            return NodeJsScripts.WhyMissing();
         }
 
         if (Folder is null)

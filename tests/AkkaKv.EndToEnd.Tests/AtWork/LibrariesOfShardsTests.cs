@@ -15,7 +15,7 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
     private static readonly string[] Unfit = ["rq", "sidekiq"];
 
     private readonly List<TestProcess> _processes = [];
-    private readonly List<ClusterCounter> _counters = [];
+    private readonly List<ClusterCounterClient> _counters = [];
     private LocalCluster _cluster = null!;
 
     private enum TopologyChange
@@ -32,7 +32,7 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
 
     public async Task DisposeAsync()
     {
-        foreach (ClusterCounter counter in _counters)
+        foreach (ClusterCounterClient counter in _counters)
         {
             await counter.DisposeAsync();
         }
@@ -72,8 +72,8 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
     public async Task Libraries_of_Redis_Cluster_notice_no_planned_change_and_lose_no_acknowledged_write(string way)
     {
         int[] ports = [await MasterAsync(1), await MasterAsync(2), await MasterAsync(3)];
-        _counters.Add(await ClusterCounter.StartStackExchangeAsync(ports));
-        _counters.AddRange(Present(ClientLibrary.OfClusters).Select(library => ClusterCounter.Start(library, ports)));
+        _counters.Add(await ClusterCounterClient.StartStackExchangeAsync(ports));
+        _counters.AddRange(Present(ClientLibrary.OfClusters).Select(library => ClusterCounterClient.Start(library, ports)));
         await GoThroughChangesAsync(change => Task.WhenAll(_counters.Select(async counter =>
         {
             foreach ((string text, bool isLoss) in await counter.GoesOnAsync(Patience))

@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Backups;
 
 /// <summary>Real servers of Redis or Valkey to copy from.</summary>
-internal sealed class CopySource(Peer peer) : IDisposable
+internal sealed class CopySource(ReferenceServer peer) : IDisposable
 {
     private readonly TestDirectory _directory = new();
     private readonly Dictionary<int, TestProcess> _processes = [];

@@ -13,24 +13,24 @@ public sealed class CopyTests : IDisposable
 
     public void Dispose() => _work.Dispose();
 
-    [RequiresProgram(Peer.Redis88Server, Peer.Redis88Cli)]
-    public Task A_redis_cluster_under_load_is_cut_over_with_equal_data() => CopyClusterAsync(Peer.Redis88);
+    [RequiresProgram(ReferenceServer.Redis88Server, ReferenceServer.Redis88Cli)]
+    public Task A_redis_cluster_under_load_is_cut_over_with_equal_data() => CopyClusterAsync(ReferenceServer.Redis88);
 
-    [RequiresProgram(Peer.ValkeyServer, Peer.ValkeyCli)]
-    public Task A_valkey_cluster_under_load_is_cut_over_with_equal_data() => CopyClusterAsync(Peer.Valkey);
+    [RequiresProgram(ReferenceServer.ValkeyServer, ReferenceServer.ValkeyCli)]
+    public Task A_valkey_cluster_under_load_is_cut_over_with_equal_data() => CopyClusterAsync(ReferenceServer.Valkey);
 
-    [RequiresProgram(Peer.Redis88Server, Peer.Redis88Cli)]
+    [RequiresProgram(ReferenceServer.Redis88Server, ReferenceServer.Redis88Cli)]
     [Trait(Suites.Name, Suites.Long)]
-    public Task A_copy_goes_on_through_failovers_on_both_sides() => CopyClusterAsync(Peer.Redis88, replicas: 1, async (source, target) =>
+    public Task A_copy_goes_on_through_failovers_on_both_sides() => CopyClusterAsync(ReferenceServer.Redis88, replicas: 1, async (source, target) =>
     {
         source.Kill(source.Ports[0]);
         await LocalCluster.KillAsync((await MastersAsync(DataPortsOf(target)))[0]);
         await Eventually.TrueAsync("a new master of the source", async () => (await MastersAsync(source.Ports)).Count == 3);
     });
 
-    [RequiresProgram(Peer.Redis88Server, Peer.Redis88Cli)]
+    [RequiresProgram(ReferenceServer.Redis88Server, ReferenceServer.Redis88Cli)]
     [Trait(Suites.Name, Suites.Long)]
-    public Task A_copy_goes_on_while_redis_moves_slots_key_by_key_and_atomically() => CopyClusterAsync(Peer.Redis88, replicas: 0, async (source, _) =>
+    public Task A_copy_goes_on_while_redis_moves_slots_key_by_key_and_atomically() => CopyClusterAsync(ReferenceServer.Redis88, replicas: 0, async (source, _) =>
     {
         var (from, to) = (await IdAsync(source.Ports[1]), await IdAsync(source.Ports[2]));
         await source.RunClusterToolAsync("reshard", $"127.0.0.1:{source.Ports[0]}", "--cluster-from", from, "--cluster-to", to, "--cluster-slots", "100");
@@ -38,23 +38,23 @@ public sealed class CopyTests : IDisposable
         await FirstSlotsMovedAsync(source);
     });
 
-    [RequiresProgram(Peer.ValkeyServer, Peer.ValkeyCli)]
+    [RequiresProgram(ReferenceServer.ValkeyServer, ReferenceServer.ValkeyCli)]
     [Trait(Suites.Name, Suites.Long)]
-    public Task A_copy_goes_on_while_valkey_moves_slots_atomically() => CopyClusterAsync(Peer.Valkey, replicas: 0, async (source, _) =>
+    public Task A_copy_goes_on_while_valkey_moves_slots_atomically() => CopyClusterAsync(ReferenceServer.Valkey, replicas: 0, async (source, _) =>
     {
         Assert.Equal("OK", (await RespConnection.OnceAsync(source.Ports[0], "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "0", "3000", "NODE",
             await IdAsync(source.Ports[1]))).Text);
         await FirstSlotsMovedAsync(source);
     });
 
-    [RequiresProgram(Peer.Redis88Server)]
+    [RequiresProgram(ReferenceServer.Redis88Server)]
     [Trait(Suites.Name, Suites.Long)]
     public async Task A_single_redis_with_commands_across_slots_is_followed_through_a_failover_by_its_sentinel()
     {
-        using var source = new CopySource(Peer.Redis88);
+        using var source = new CopySource(ReferenceServer.Redis88);
         var sentinel = await source.StartWithSentinelAsync();
         using var target = await StartTargetAsync(replicas: 0);
-        using var load = new CopyLoad(source.Ports, crossesSlots: true);
+        using var load = new CopySourceWriteLoad(source.Ports, crossesSlots: true);
         using var copy = await FollowAsync(sentinel, target, load);
 
         source.Kill(source.Ports[0]);
@@ -63,11 +63,11 @@ public sealed class CopyTests : IDisposable
         await CutOverAsync(copy, source, target);
     }
 
-    [RequiresProgram(Peer.Redis88Server)]
+    [RequiresProgram(ReferenceServer.Redis88Server)]
     [Trait(Suites.Name, Suites.Long)]
     public async Task A_sentinel_does_not_take_the_paused_master_for_dead()
     {
-        using var source = new CopySource(Peer.Redis88);
+        using var source = new CopySource(ReferenceServer.Redis88);
         var sentinel = await source.StartWithSentinelAsync();
         await RespConnection.OnceAsync(source.Ports[0], "CONFIG", "SET", "repl-diskless-sync-delay", "5");
         using var target = await StartTargetAsync(replicas: 0);
@@ -129,7 +129,7 @@ public sealed class CopyTests : IDisposable
         Assert.Equal(await ContentAsync(source.Ports), await ContentAsync(DataPortsOf(target)));
     }
 
-    private async Task CopyClusterAsync(Peer peer, int replicas = 0, Func<CopySource, LocalCluster, Task>? disturb = null)
+    private async Task CopyClusterAsync(ReferenceServer peer, int replicas = 0, Func<CopySource, LocalCluster, Task>? disturb = null)
     {
         using var source = new CopySource(peer);
         var starting = source.StartClusterAsync(replicas);
@@ -141,7 +141,7 @@ public sealed class CopyTests : IDisposable
             await RespConnection.OnceAsync(port, "ACL", "SETUSER", "shop", "on", ">secret", "~*", "+@read");
         }
 
-        using var load = new CopyLoad(source.Ports);
+        using var load = new CopySourceWriteLoad(source.Ports);
         using var copy = await FollowAsync(source.Ports[0], target, load);
         if (disturb is not null)
         {
@@ -156,7 +156,7 @@ public sealed class CopyTests : IDisposable
         Assert.Equal("OK", (await RespConnection.OnceAsync(target.RouterPort, "AUTH", "shop", "secret")).Text);
     }
 
-    private async Task<TestProcess> FollowAsync(int sourcePort, LocalCluster target, CopyLoad load)
+    private async Task<TestProcess> FollowAsync(int sourcePort, LocalCluster target, CopySourceWriteLoad load)
     {
         await load.MoreWritesAsync();
         var copy = StartCopy(sourcePort, target, "--pause", "5m");

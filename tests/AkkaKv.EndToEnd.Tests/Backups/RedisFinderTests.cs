@@ -22,10 +22,10 @@ public sealed class RedisFinderTests : IDisposable
         _directory.Dispose();
     }
 
-    [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
-    [InlineData(Peer.Redis70Server)]
-    [InlineData(Peer.Redis88Server)]
-    [InlineData(Peer.ValkeyServer)]
+    [RequiresProgramTheory(ReferenceServer.Redis70Server, ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
+    [InlineData(ReferenceServer.Redis70Server)]
+    [InlineData(ReferenceServer.Redis88Server)]
+    [InlineData(ReferenceServer.ValkeyServer)]
     public async Task An_unrelated_server_at_the_address_of_a_dead_master_is_skipped_for_the_promoted_replica(string server)
     {
         var master = await StartPairAsync(server);
@@ -48,10 +48,10 @@ public sealed class RedisFinderTests : IDisposable
         }
     }
 
-    [RequiresProgram(Peer.Redis70Server)]
+    [RequiresProgram(ReferenceServer.Redis70Server)]
     public async Task A_detached_replica_counts_as_the_new_master_only_when_the_old_master_follows_it()
     {
-        var master = await StartPairAsync(Peer.Redis70Server);
+        var master = await StartPairAsync(ReferenceServer.Redis70Server);
         var finder = FinderAt(_port);
         await FindAsync(finder);
         await CallAsync(_port + 1, "REPLICAOF", "NO", "ONE");
@@ -66,16 +66,16 @@ public sealed class RedisFinderTests : IDisposable
         master.Kill();
         await master.EndAsync();
         Assert.True((await Assert.ThrowsAsync<BackupException>(() => FindAsync(finder))).IsTransient);
-        await StartAsync(Peer.Redis70Server, _port, "");
+        await StartAsync(ReferenceServer.Redis70Server, _port, "");
         Assert.Equal(_port, Assert.Single((await FindAsync(finder)).Masters).Address.Port);
 
         await CallAsync(_port, "REPLICAOF", Host, $"{_port + 1}");
         await Eventually.TrueAsync("the new master", async () => (await FindAsync(finder)).Masters[0].Address.Port == _port + 1);
     }
 
-    [RequiresProgramTheory(Peer.Redis70Server, Peer.ValkeyServer)]
-    [InlineData(Peer.Redis70Server, "")]
-    [InlineData(Peer.ValkeyServer, "for-sentinels")]
+    [RequiresProgramTheory(ReferenceServer.Redis70Server, ReferenceServer.ValkeyServer)]
+    [InlineData(ReferenceServer.Redis70Server, "")]
+    [InlineData(ReferenceServer.ValkeyServer, "for-sentinels")]
     public async Task A_sentinel_with_its_own_login_and_two_masters_needs_a_name(string server, string password)
     {
         await StartAsync(server, _port, "requirepass for-data");
@@ -93,13 +93,13 @@ public sealed class RedisFinderTests : IDisposable
                 new ServerConnectionOptions { Address = new HostPort(Host, _port + 2), Password = "for-data", SentinelPassword = password, MasterName = name });
     }
 
-    [RequiresProgram(Peer.Redis70Server)]
+    [RequiresProgram(ReferenceServer.Redis70Server)]
     [Trait(Suites.Name, Suites.Long)]
     public async Task A_sentinel_discovered_through_the_master_overrules_that_master()
     {
-        await StartPairAsync(Peer.Redis70Server);
+        await StartPairAsync(ReferenceServer.Redis70Server);
         await CallAsync(_port, "ACL", "SETUSER", "default", "-slaveof", "-replicaof");
-        await StartAsync(Peer.Redis70Server, _port + 2, $"sentinel monitor one {Host} {_port} 1", "--sentinel");
+        await StartAsync(ReferenceServer.Redis70Server, _port + 2, $"sentinel monitor one {Host} {_port} 1", "--sentinel");
         await AwaitAsync("1]", _port, "PUBSUB", "NUMSUB", "__sentinel__:hello");
         var finder = FinderAt(_port);
         await FindAsync(finder);
@@ -109,11 +109,11 @@ public sealed class RedisFinderTests : IDisposable
         await Eventually.TrueAsync("the new master", async () => (await FindAsync(finder)).Masters[0].Address.Port == _port + 1);
     }
 
-    [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
+    [RequiresProgramTheory(ReferenceServer.Redis70Server, ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
     [Trait(Suites.Name, Suites.Long)]
-    [InlineData(Peer.Redis70Server)]
-    [InlineData(Peer.Redis88Server)]
-    [InlineData(Peer.ValkeyServer)]
+    [InlineData(ReferenceServer.Redis70Server)]
+    [InlineData(ReferenceServer.Redis88Server)]
+    [InlineData(ReferenceServer.ValkeyServer)]
     public async Task The_shards_of_a_cluster_keep_their_names_when_the_given_master_dies(string server)
     {
         for (var port = _port; port < _port + 3; port++)

@@ -22,16 +22,16 @@ public sealed class RedisRecorderTests : IDisposable
 
     public void Dispose() => _loop.Post(_stop.Cancel);
 
-    [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
-    [InlineData(Peer.Redis70Server, "yes")]
-    [InlineData(Peer.Redis88Server, "no")]
-    [InlineData(Peer.ValkeyServer, "yes")]
+    [RequiresProgramTheory(ReferenceServer.Redis70Server, ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
+    [InlineData(ReferenceServer.Redis70Server, "yes")]
+    [InlineData(ReferenceServer.Redis88Server, "no")]
+    [InlineData(ReferenceServer.ValkeyServer, "yes")]
     public async Task A_master_is_recorded_across_a_broken_link_and_WAIT_does_not_count_the_recorder(string server, string isDiskless)
     {
-        using var source = new CopySource(Peer.Of(server));
+        using var source = new CopySource(ReferenceServer.Of(server));
         var port = await source.StartServerAsync("--repl-diskless-sync", isDiskless);
         using var client = await RespConnection.OpenAsync(port);
-        if (server != Peer.Redis70Server)
+        if (server != ReferenceServer.Redis70Server)
         {
             await CallAsync(port, "HSETEX", "hash", "EX", "1000", "FIELDS", "1", "field", "value");
         }
@@ -50,14 +50,14 @@ public sealed class RedisRecorderTests : IDisposable
         Assert.Equal("FLUSHALL", await ReadAsync(() => Assert.Single(Assert.Single(_archive.Resumable).Events).Command));
     }
 
-    [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
+    [RequiresProgramTheory(ReferenceServer.Redis70Server, ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
     [Trait(Suites.Name, Suites.Long)]
-    [InlineData(Peer.Redis70Server)]
-    [InlineData(Peer.Redis88Server)]
-    [InlineData(Peer.ValkeyServer)]
+    [InlineData(ReferenceServer.Redis70Server)]
+    [InlineData(ReferenceServer.Redis88Server)]
+    [InlineData(ReferenceServer.ValkeyServer)]
     public async Task A_cluster_has_points_after_migrations_and_in_a_pause_but_none_while_a_slot_is_split(string server)
     {
-        using var source = new CopySource(Peer.Of(server));
+        using var source = new CopySource(ReferenceServer.Of(server));
         await source.StartClusterAsync();
         var (first, second) = (source.Ports[0], source.Ports[1]);
         var (firstId, secondId) = (await CallAsync(first, "CLUSTER", "MYID"), await CallAsync(second, "CLUSTER", "MYID"));
@@ -74,9 +74,9 @@ public sealed class RedisRecorderTests : IDisposable
         Assert.NotEqual(OwnerAt(before), OwnerAt(await AwaitPointAsync()));
         Assert.False(await ReadAsync(() => _archive.Points.Exists(point => OwnerAt(point) == OwnerAt(before) && _archive.Count(point, "moved") > 0)));
 
-        if (server != Peer.Redis70Server)
+        if (server != ReferenceServer.Redis70Server)
         {
-            await (server == Peer.ValkeyServer
+            await (server == ReferenceServer.ValkeyServer
                 ? CallAsync(second, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", $"{Slot}", $"{Slot}", "NODE", firstId)
                 : CallAsync(first, "CLUSTER", "MIGRATION", "IMPORT", $"{Slot}", $"{Slot}"));
             await Eventually.TrueAsync("the atomic migration back", async () => OwnerAt(await AwaitPointAsync()) == OwnerAt(before));
@@ -89,10 +89,10 @@ public sealed class RedisRecorderTests : IDisposable
         Assert.False((await AwaitPointAsync()).IsOrdered);
     }
 
-    [RequiresProgram(Peer.ValkeyServer)]
+    [RequiresProgram(ReferenceServer.ValkeyServer)]
     public async Task Valkey_changes_a_slot_without_waiting_for_the_recorder()
     {
-        using var source = new CopySource(Peer.Of(Peer.ValkeyServer));
+        using var source = new CopySource(ReferenceServer.Of(ReferenceServer.ValkeyServer));
         var bus = FreePorts.Block(2);
         var master = await source.StartServerAsync("--cluster-enabled", "yes", "--cluster-port", $"{bus}", "--cluster-config-file", "master.conf");
         var replica = await source.StartServerAsync("--cluster-enabled", "yes", "--cluster-port", $"{bus + 1}", "--cluster-config-file", "replica.conf");
@@ -126,7 +126,7 @@ public sealed class RedisRecorderTests : IDisposable
     private Task<RestorePoint> FollowAsync(int port)
     {
         var access = new ServerConnectionOptions { Address = new HostPort("127.0.0.1", port) };
-        _following = ReadAsync(() => new Recorder(_loop, new ClusterFinder(_loop, access), access, _archive, new(), new JobProgress()).FollowAsync(_stop.Token))
+        _following = ReadAsync(() => new ClusterBackupRecorder(_loop, new ClusterFinder(_loop, access), access, _archive, new(), new JobProgress()).FollowAsync(_stop.Token))
             .Unwrap();
         return AwaitPointAsync();
     }

@@ -20,7 +20,7 @@ public sealed class MigrationEndToEndTests
     public async Task Values_of_all_types_go_to_redis_server_and_come_back()
     {
         using DataNode node = await DataNode.StartAsync();
-        using RedisPeer redis = await RedisPeer.StartAsync();
+        using RedisReplicationServer redis = await RedisReplicationServer.StartAsync();
         foreach (string[] command in Values)
         {
             await node.CallAsync(command);

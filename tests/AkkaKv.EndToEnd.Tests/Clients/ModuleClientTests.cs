@@ -28,7 +28,7 @@ public abstract class ModuleClientTests(ISharedServer server)
     [InlineData(2)]
     [InlineData(3)]
     public Task Node_redis_uses_every_command(int resp) =>
-        AssertUsesEveryCommandAsync(() => NodeScripts.RunAsync("node-redis-modules.mjs", server.Port, $"node-redis-{resp}", resp));
+        AssertUsesEveryCommandAsync(() => NodeJsScripts.RunAsync("node-redis-modules.mjs", server.Port, $"node-redis-{resp}", resp));
 
     [RequiresProgramTheory(PythonScripts.RedisPy)]
     [InlineData(2)]

@@ -11,7 +11,7 @@ public sealed class NodeClientFailoverTests(SharedCluster shared)
     [InlineData("node-redis-sentinel.mjs")]
     public async Task A_client_in_sentinel_mode_goes_on_writing_to_each_new_master(string script)
     {
-        using TestProcess client = NodeScripts.Start(script, [SharedCluster.Failovers, .. shared.Cluster.SentinelPorts.Cast<object>()]);
+        using TestProcess client = NodeJsScripts.Start(script, [SharedCluster.Failovers, .. shared.Cluster.SentinelPorts.Cast<object>()]);
         await client.LineAsync($"0: writing to {await shared.Cluster.MasterPortAsync()}");
         for (int failover = 1; failover <= SharedCluster.Failovers; failover++)
         {
@@ -22,16 +22,16 @@ public sealed class NodeClientFailoverTests(SharedCluster shared)
     }
 
     [NodeFact]
-    public Task Ioredis_works_through_the_router() => NodeScripts.RunAsync("ioredis.mjs", shared.Cluster.RouterPort, "ioredis");
+    public Task Ioredis_works_through_the_router() => NodeJsScripts.RunAsync("ioredis.mjs", shared.Cluster.RouterPort, "ioredis");
 
     [NodeTheory]
     [InlineData(2)]
     [InlineData(3)]
     public Task Node_redis_works_through_the_router(int resp) =>
-        NodeScripts.RunAsync("node-redis.mjs", shared.Cluster.RouterPort, $"node-redis-{resp}", resp);
+        NodeJsScripts.RunAsync("node-redis.mjs", shared.Cluster.RouterPort, $"node-redis-{resp}", resp);
 
     [NodeFact]
-    public Task BullMQ_works_through_the_router() => NodeScripts.RunAsync("bullmq.mjs", shared.Cluster.RouterPort, "bull");
+    public Task BullMQ_works_through_the_router() => NodeJsScripts.RunAsync("bullmq.mjs", shared.Cluster.RouterPort, "bull");
 
     [NodeTheory]
     [InlineData("router")]
@@ -40,7 +40,7 @@ public sealed class NodeClientFailoverTests(SharedCluster shared)
     {
         const int Failovers = 3;
         IEnumerable<int> ports = way == "router" ? [shared.Cluster.RouterPort] : shared.Cluster.SentinelPorts;
-        using TestProcess client = NodeScripts.Start("bullmq-failover.mjs", [Failovers, way, .. ports.Cast<object>()]);
+        using TestProcess client = NodeJsScripts.Start("bullmq-failover.mjs", [Failovers, way, .. ports.Cast<object>()]);
         await client.LineAsync("0: working");
         for (int failover = 1; failover <= Failovers; failover++)
         {

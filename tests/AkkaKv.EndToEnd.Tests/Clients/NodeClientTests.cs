@@ -7,22 +7,22 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 public sealed class NodeClientTests(SharedNode node)
 {
     [NodeFact]
-    public Task Ioredis_runs_commands_pipelines_transactions_and_subscriptions() => NodeScripts.RunAsync("ioredis.mjs", node.Port, "ioredis");
+    public Task Ioredis_runs_commands_pipelines_transactions_and_subscriptions() => NodeJsScripts.RunAsync("ioredis.mjs", node.Port, "ioredis");
 
     [NodeTheory]
     [InlineData(2)]
     [InlineData(3)]
     public Task Node_redis_runs_commands_transactions_and_subscriptions(int resp) =>
-        NodeScripts.RunAsync("node-redis.mjs", node.Port, $"node-redis-{resp}", resp);
+        NodeJsScripts.RunAsync("node-redis.mjs", node.Port, $"node-redis-{resp}", resp);
 
     [NodeFact]
-    public Task BullMQ_runs_jobs_flows_schedules_and_limits() => NodeScripts.RunAsync("bullmq.mjs", node.Port, "bull");
+    public Task BullMQ_runs_jobs_flows_schedules_and_limits() => NodeJsScripts.RunAsync("bullmq.mjs", node.Port, "bull");
 
     [NodeFact]
     public async Task Redlock_locks_on_three_servers()
     {
         using DataNode second = await DataNode.StartAsync();
         using DataNode third = await DataNode.StartAsync();
-        await NodeScripts.RunAsync("redlock.mjs", node.Port, second.Port, third.Port);
+        await NodeJsScripts.RunAsync("redlock.mjs", node.Port, second.Port, third.Port);
     }
 }

@@ -36,16 +36,16 @@ public abstract class SearchClientTests(ISharedServer server)
     [NodeTheory]
     [InlineData(2)]
     [InlineData(3)]
-    public Task Node_redis_creates_changes_and_searches_an_index(int resp) => NodeScripts.RunAsync("node-redis-search.mjs", server.Port, resp);
+    public Task Node_redis_creates_changes_and_searches_an_index(int resp) => NodeJsScripts.RunAsync("node-redis-search.mjs", server.Port, resp);
 
     [NodeFact]
-    public Task Redis_OM_for_Node_finds_hashes_and_documents() => NodeScripts.RunAsync("redis-om.mjs", server.Port);
+    public Task Redis_OM_for_Node_finds_hashes_and_documents() => NodeJsScripts.RunAsync("redis-om.mjs", server.Port);
 
     [NodeFact]
-    public Task LangChain_finds_the_nearest_documents_behind_filters() => NodeScripts.RunAsync("langchain-redis.mjs", server.Port);
+    public Task LangChain_finds_the_nearest_documents_behind_filters() => NodeJsScripts.RunAsync("langchain-redis.mjs", server.Port);
 
     [NodeFact]
-    public Task LangGraph_keeps_checkpoints_and_memories() => NodeScripts.RunAsync("langgraph-redis.mjs", server.Port);
+    public Task LangGraph_keeps_checkpoints_and_memories() => NodeJsScripts.RunAsync("langgraph-redis.mjs", server.Port);
 
     [RequiresProgramTheory(PythonScripts.RedisPy)]
     [InlineData(2)]

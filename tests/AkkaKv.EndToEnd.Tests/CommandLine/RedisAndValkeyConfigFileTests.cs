@@ -19,10 +19,10 @@ public sealed class RedisAndValkeyConfigFileTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
-    [InlineData(Peer.Redis70Server)]
-    [InlineData(Peer.Redis88Server)]
-    [InlineData(Peer.ValkeyServer)]
+    [RequiresProgramTheory(ReferenceServer.Redis70Server, ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
+    [InlineData(ReferenceServer.Redis70Server)]
+    [InlineData(ReferenceServer.Redis88Server)]
+    [InlineData(ReferenceServer.ValkeyServer)]
     public async Task A_shipped_file_starts_a_node_also_with_every_parameter_and_after_the_server_has_rewritten_it(string server)
     {
         string shipped = Shipped(server, "redis.conf", "redis.conf", "valkey.conf");
@@ -51,10 +51,10 @@ public sealed class RedisAndValkeyConfigFileTests : IDisposable
         Assert.NotEqual("OK", (await AskAsync(node, "ACL", "DRYRUN", "app", "KEYS", "*")).Text);
     }
 
-    [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
-    [InlineData(Peer.Redis70Server, "master")]
-    [InlineData(Peer.Redis88Server, "master")]
-    [InlineData(Peer.ValkeyServer, "primary")]
+    [RequiresProgramTheory(ReferenceServer.Redis70Server, ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
+    [InlineData(ReferenceServer.Redis70Server, "master")]
+    [InlineData(ReferenceServer.Redis88Server, "master")]
+    [InlineData(ReferenceServer.ValkeyServer, "primary")]
     public async Task A_shipped_file_starts_a_sentinel_also_after_theirs_has_rewritten_it(string server, string word)
     {
         string shipped = Shipped(server, "sentinel.conf", "redis-sentinel.conf", "sentinel.conf")
@@ -77,20 +77,20 @@ public sealed class RedisAndValkeyConfigFileTests : IDisposable
         Assert.Equal("8.8.0", (await AskAsync(sentinel, "HELLO", "2")).Items[3].Text);
     }
 
-    private static string ProgramOf(string server, string role) => server == Peer.ValkeyServer ? $"valkey-{role}" : $"redis-{role}";
+    private static string ProgramOf(string server, string role) => server == ReferenceServer.ValkeyServer ? $"valkey-{role}" : $"redis-{role}";
 
     /// <summary>Returns the configuration file that a server's package ships, without its addresses and paths. Valkey's package ships none, so its directives are passed in. Empty if this user may not read Debian's file.</summary>
     private static string Shipped(string server, string inDebian, string inConda, string ofValkey)
     {
         string program = InstalledPrograms.Find(server)!;
-        string path = server == Peer.Redis70Server ? Path.Combine("/etc/redis", inDebian)
-            : server == Peer.ValkeyServer ? Path.Combine(AppContext.BaseDirectory, "CommandLine", "Valkey", ofValkey)
+        string path = server == ReferenceServer.Redis70Server ? Path.Combine("/etc/redis", inDebian)
+            : server == ReferenceServer.ValkeyServer ? Path.Combine(AppContext.BaseDirectory, "CommandLine", "Valkey", ofValkey)
             : Path.Combine(Path.GetDirectoryName(File.ResolveLinkTarget(program, returnFinalTarget: true)?.FullName ?? program)!, "..", "etc", inConda);
         try
         {
             return Regex.Replace(File.ReadAllText(path), "^(port|bind|dir|pidfile|daemonize|logfile|sentinel monitor) .*", "", RegexOptions.Multiline) + "\n";
         }
-        catch (Exception e) when (server == Peer.Redis70Server && e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (server == ReferenceServer.Redis70Server && e is IOException or UnauthorizedAccessException)
         {
             return "";
         }

@@ -22,18 +22,18 @@ public sealed class AccessDifferentialTests
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
-    public void Users_rules_and_refusals_are_those_of_redis_server(int seed, int respVersion) => Compare(Peer.Redis70, seed, respVersion, StepsPerSeed);
+    public void Users_rules_and_refusals_are_those_of_redis_server(int seed, int respVersion) => Compare(ReferenceServer.Redis70, seed, respVersion, StepsPerSeed);
 
-    [RequiresProgramTheory(Peer.Redis88Server)]
+    [RequiresProgramTheory(ReferenceServer.Redis88Server)]
     [MemberData(nameof(Seeds))]
-    public void At_version_8_they_are_those_of_redis_8(int seed, int respVersion) => Compare(Peer.Redis88, seed, respVersion, StepsPerSeed / 3);
+    public void At_version_8_they_are_those_of_redis_8(int seed, int respVersion) => Compare(ReferenceServer.Redis88, seed, respVersion, StepsPerSeed / 3);
 
-    [RequiresProgram(Peer.ValkeyServer)]
+    [RequiresProgram(ReferenceServer.ValkeyServer)]
     public void Databases_are_allowed_and_refused_as_by_valkey()
     {
-        using RealRedis valkey = new(Peer.Valkey);
+        using RealRedis valkey = new(ReferenceServer.Valkey);
         using RawConnection admin = valkey.Connect();
-        using TestNode node = new(new ServerSettings { RedisVersion = Peer.Valkey.Version });
+        using TestNode node = new(new ServerSettings { RedisVersion = ReferenceServer.Valkey.Version });
         string[] rules = ["db=1", "db=1,0,1", "resetdbs", "DB=0 (db=1 +@all ~*)", "db=1 alldbs", "db=1 db=2", "db=" + string.Join(',', Enumerable.Range(0, 16)),
             "db=", "db=1,", "db=-1", "db=a"];
         string[] requests =
@@ -75,7 +75,7 @@ public sealed class AccessDifferentialTests
         }
     }
 
-    private static void Compare(Peer peer, int seed, int respVersion, int steps)
+    private static void Compare(ReferenceServer peer, int seed, int respVersion, int steps)
     {
         using RealRedis redis = new(peer);
         using RawConnection connection = redis.Connect();
@@ -98,14 +98,14 @@ public sealed class AccessDifferentialTests
     }
 
     /// <summary>Redis 7.0 lists commands outside any category in hash table order, and HELLO includes the client's id.</summary>
-    private static string Comparable(Peer peer, Request request, byte[] reply)
+    private static string Comparable(ReferenceServer peer, Request request, byte[] reply)
     {
         if (request.Name == "HELLO")
         {
             return ((char)reply[0]).ToString();
         }
 
-        return peer == Peer.Redis70 ? Comparable(Read(reply)) : Encoding.Latin1.GetString(reply);
+        return peer == ReferenceServer.Redis70 ? Comparable(Read(reply)) : Encoding.Latin1.GetString(reply);
     }
 
     private static string Comparable(RespValue value) => value.Items.Count > 0

@@ -5,10 +5,10 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>Draws arguments: mostly sensible ones, some at the limits, some wrong.</summary>
-internal sealed class ArgumentPool(Random random, Peer? peer = null)
+internal sealed class ArgumentPool(Random random, ReferenceServer? peer = null)
 {
     /// <summary>The server that gets the commands. Generators draw only what it knows.</summary>
-    public Peer Peer { get; } = peer ?? Peer.Redis70;
+    public ReferenceServer Peer { get; } = peer ?? ReferenceServer.Redis70;
 
     private static readonly string[] Keys = ["a", "b", "c", "k1", "k2", "key:1", "key:2", "{tag}x", "with space", "br[a]cket", "\x00\xff", ""];
 

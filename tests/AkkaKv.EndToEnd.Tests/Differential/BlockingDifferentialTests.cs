@@ -22,13 +22,13 @@ public sealed partial class BlockingDifferentialTests
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
     public void Every_connection_gets_the_same_replies_at_the_same_steps_as_from_redis_server(int seed, int respVersion) =>
-        Compare(Peer.Redis70, seed, respVersion);
+        Compare(ReferenceServer.Redis70, seed, respVersion);
 
-    [RequiresProgramTheory(Peer.Redis88Server)]
+    [RequiresProgramTheory(ReferenceServer.Redis88Server)]
     [MemberData(nameof(Seeds))]
-    public void Every_connection_gets_the_same_replies_at_the_same_steps_as_from_redis_8(int seed, int respVersion) => Compare(Peer.Redis88, seed, respVersion);
+    public void Every_connection_gets_the_same_replies_at_the_same_steps_as_from_redis_8(int seed, int respVersion) => Compare(ReferenceServer.Redis88, seed, respVersion);
 
-    private static void Compare(Peer peer, int seed, int respVersion)
+    private static void Compare(ReferenceServer peer, int seed, int respVersion)
     {
         using RealRedis redis = new(peer);
         using ReplicationTap tap = new(redis);
@@ -72,7 +72,7 @@ public sealed partial class BlockingDifferentialTests
             }
 
             // Redis 8 propagates the commands of streams in forms that our stream does not have.
-            foreach (string line in generator.Step(mayWait: free.Length > 1).Where(line => peer == Peer.Redis70 || line[0] != 'X'))
+            foreach (string line in generator.Step(mayWait: free.Length > 1).Where(line => peer == ReferenceServer.Redis70 || line[0] != 'X'))
             {
                 Do(actor, line);
             }
@@ -86,12 +86,12 @@ public sealed partial class BlockingDifferentialTests
     }
 
     /// <summary>Formats a replication stream for comparison. Redis 8 sends SELECT after MULTI and AkkaKv before it, so for Redis 8 each command is labelled with its database instead.</summary>
-    private static IEnumerable<string> Comparable(Peer peer, List<Request> stream)
+    private static IEnumerable<string> Comparable(ReferenceServer peer, List<Request> stream)
     {
         string database = "";
         foreach (string command in GroupSetIdFilter.Without(stream).Select(request => string.Join(' ', request.Arguments.Select(Encoding.Latin1.GetString))))
         {
-            if (peer != Peer.Redis70 && command.StartsWith("SELECT ", StringComparison.Ordinal))
+            if (peer != ReferenceServer.Redis70 && command.StartsWith("SELECT ", StringComparison.Ordinal))
             {
                 database = command + ": ";
             }

@@ -20,9 +20,9 @@ public sealed class ClusterCommandDifferentialTests
         "CONFIG SET cluster-slot-stats-enabled no",
     ];
 
-    [RequiresProgram(Peer.Redis88Server)]
+    [RequiresProgram(ReferenceServer.Redis88Server)]
     public Task Replies_are_those_of_Redis() => CompareAsync(
-        Peer.Redis88,
+        ReferenceServer.Redis88,
         [
             .. Common, "CONFIG SET cluster-slot-stats-enabled other", "CONFIG SET cluster-slot-stats-enabled net", "GET hello", "SET hello 3",
             "CLUSTER SLOT-STATS ORDERBY network-bytes-in LIMIT 2",
@@ -33,9 +33,9 @@ public sealed class ClusterCommandDifferentialTests
             "CLUSTER REPLICATE a b",
         ]);
 
-    [RequiresProgram(Peer.ValkeyServer)]
+    [RequiresProgram(ReferenceServer.ValkeyServer)]
     public Task Replies_are_those_of_Valkey() => CompareAsync(
-        Peer.Valkey,
+        ReferenceServer.Valkey,
         [
             .. Common,
             .. Each(
@@ -49,7 +49,7 @@ public sealed class ClusterCommandDifferentialTests
 
     private static IEnumerable<string> Each(string command, string arguments) => arguments.Split('|').Select(rest => $"{command} {rest}");
 
-    private static async Task CompareAsync(Peer peer, string[] requests)
+    private static async Task CompareAsync(ReferenceServer peer, string[] requests)
     {
         using RealRedis real = new(peer, "--cluster-enabled", "yes", "--cluster-port", $"{FreePorts.One()}");
         using RawConnection connection = real.Connect();

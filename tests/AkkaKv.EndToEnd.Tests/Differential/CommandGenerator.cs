@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <param name="seed">The seed of the random generator.</param>
 /// <param name="commands">Generators of one command each; all are equally likely.</param>
 /// <param name="peer">The server that gets the commands; Redis 7.0 if null.</param>
-internal sealed class CommandGenerator(int seed, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, Peer? peer = null)
+internal sealed class CommandGenerator(int seed, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, ReferenceServer? peer = null)
 {
     private readonly ArgumentPool _pool = new(new Random(seed), peer);
 

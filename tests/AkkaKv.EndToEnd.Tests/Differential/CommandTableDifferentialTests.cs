@@ -34,21 +34,21 @@ public sealed class CommandTableDifferentialTests
     ];
 
     [RequiresProgram("redis-server")]
-    public void Every_command_of_redis_server_is_known_by_its_arity_first_key_and_last_key() => CompareArities(Peer.Redis70);
+    public void Every_command_of_redis_server_is_known_by_its_arity_first_key_and_last_key() => CompareArities(ReferenceServer.Redis70);
 
-    [RequiresProgram(Peer.Redis88Server)]
-    public void Every_core_command_of_redis_8_is_known_by_its_arity_first_key_and_last_key() => CompareArities(Peer.Redis88);
+    [RequiresProgram(ReferenceServer.Redis88Server)]
+    public void Every_core_command_of_redis_8_is_known_by_its_arity_first_key_and_last_key() => CompareArities(ReferenceServer.Redis88);
 
-    [RequiresProgram(Peer.ValkeyServer)]
-    public void Every_core_command_of_valkey_is_known_by_its_arity_first_key_and_last_key() => CompareArities(Peer.Valkey);
+    [RequiresProgram(ReferenceServer.ValkeyServer)]
+    public void Every_core_command_of_valkey_is_known_by_its_arity_first_key_and_last_key() => CompareArities(ReferenceServer.Valkey);
 
     [RequiresProgram("redis-server")]
-    public void Flags_categories_and_tips_of_all_commands_are_those_of_redis_server() => CompareProperties(Peer.Redis70);
+    public void Flags_categories_and_tips_of_all_commands_are_those_of_redis_server() => CompareProperties(ReferenceServer.Redis70);
 
-    [RequiresProgram(Peer.Redis88Server)]
-    public void Flags_categories_and_tips_of_all_core_commands_are_those_of_redis_8() => CompareProperties(Peer.Redis88);
+    [RequiresProgram(ReferenceServer.Redis88Server)]
+    public void Flags_categories_and_tips_of_all_core_commands_are_those_of_redis_8() => CompareProperties(ReferenceServer.Redis88);
 
-    private static void CompareArities(Peer peer)
+    private static void CompareArities(ReferenceServer peer)
     {
         using TestNode node = new(new ServerSettings { RedisVersion = peer.Version });
         using RealRedis redis = new(peer);
@@ -72,7 +72,7 @@ public sealed class CommandTableDifferentialTests
         AssertNone(wrong);
     }
 
-    private static void CompareProperties(Peer peer)
+    private static void CompareProperties(ReferenceServer peer)
     {
         using TestNode node = new(new ServerSettings { RedisVersion = peer.Version });
         using RealRedis redis = new(peer);

@@ -19,7 +19,7 @@ public sealed class ConfigDifferentialTests
     private static readonly string[] IncomparableWithRedis8 = ["cluster-announce-ip", "cluster-announce-human-nodename", "locale-collate", "maxmemory-samples",
         "cluster-slot-stats-enabled"];
 
-    [RequiresProgram(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
+    [RequiresProgram(ReferenceServer.Redis70Server, ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
     public void The_parameters_are_those_of_the_three_servers_and_our_own()
     {
         using TestNode node = new();
@@ -32,7 +32,7 @@ public sealed class ConfigDifferentialTests
         HashSet<string> hidden = [];
         string[] ourHidden = [.. ConfigTable.All.Where(parameter => parameter.Is(SettingTraits.Hidden))
             .SelectMany(parameter => new[] { parameter.Name, parameter.Alias }).OfType<string>()];
-        foreach (Peer peer in (Peer[])[Peer.Redis70, Peer.Redis88, Peer.Valkey])
+        foreach (ReferenceServer peer in (ReferenceServer[])[ReferenceServer.Redis70, ReferenceServer.Redis88, ReferenceServer.Valkey])
         {
             using RealRedis redis = new(peer);
             using RawConnection connection = redis.Connect();
@@ -44,7 +44,7 @@ public sealed class ConfigDifferentialTests
         Assert.Equal(hidden.Order(StringComparer.Ordinal), Names(node.Do(["CONFIG", "GET", .. ourHidden])));
     }
 
-    [RequiresProgram(Peer.Redis70Server)]
+    [RequiresProgram(ReferenceServer.Redis70Server)]
     public void Every_parameter_of_redis_server_has_a_value_here()
     {
         using TestNode node = new();
@@ -55,13 +55,13 @@ public sealed class ConfigDifferentialTests
         Assert.Empty(theirs.Except(Names(node.Do("CONFIG", "GET", "*"))));
     }
 
-    [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
-    [InlineData(Peer.Redis88Server)]
-    [InlineData(Peer.ValkeyServer)]
+    [RequiresProgramTheory(ReferenceServer.Redis70Server, ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
+    [InlineData(ReferenceServer.Redis88Server)]
+    [InlineData(ReferenceServer.ValkeyServer)]
     public void The_newer_parameters_can_be_set_to_the_defaults_of_their_server(string server)
     {
         using TestNode node = new();
-        using RealRedis redis = new(Peer.Of(server));
+        using RealRedis redis = new(ReferenceServer.Of(server));
         using RawConnection connection = redis.Connect();
         IEnumerable<string> hidden = ConfigTable.All.Where(parameter => parameter.Is(SettingTraits.Hidden)).Select(parameter => parameter.Name);
         foreach (RespValue[] pair in connection.Ask(["CONFIG", "GET", "*", .. hidden]).Items.Chunk(2))
@@ -76,18 +76,18 @@ public sealed class ConfigDifferentialTests
         }
     }
 
-    [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server)]
-    [InlineData(Peer.Redis70Server)]
-    [InlineData(Peer.Redis88Server)]
+    [RequiresProgramTheory(ReferenceServer.Redis70Server, ReferenceServer.Redis88Server)]
+    [InlineData(ReferenceServer.Redis70Server)]
+    [InlineData(ReferenceServer.Redis88Server)]
     public void Values_that_redis_server_refuses_are_refused_with_the_same_error(string server)
     {
-        using TestNode node = new(new ServerSettings { RedisVersion = Peer.Of(server).Version });
-        using RealRedis redis = new(Peer.Of(server));
+        using TestNode node = new(new ServerSettings { RedisVersion = ReferenceServer.Of(server).Version });
+        using RealRedis redis = new(ReferenceServer.Of(server));
         using RawConnection connection = redis.Connect();
         List<string> wrong = [];
         int refused = 0;
         foreach (string name in Names(connection.Ask("CONFIG", "GET", "*")).Except([.. Incomparable,
-            .. server == Peer.Redis88Server ? IncomparableWithRedis8 : []]).Where(name => !name.StartsWith("tls-", StringComparison.Ordinal)))
+            .. server == ReferenceServer.Redis88Server ? IncomparableWithRedis8 : []]).Where(name => !name.StartsWith("tls-", StringComparison.Ordinal)))
         {
             foreach (string value in Odd)
             {

@@ -54,7 +54,7 @@ internal sealed class DifferentialRun : IDisposable
         // Nothing of an open transaction is propagated.
         connection.Execute([Request.Of("DISCARD")]);
         List<Request> stream = _tap.ReadUntil(_control, end);
-        return difference ?? (_redis.Peer == Peer.Redis70
+        return difference ?? (_redis.Peer == ReferenceServer.Redis70
             ? PropagatedCommands.Difference(PortableCommandRewriter.Of(stream), engine.Propagated())
             : ReplayDifference(engine, stream, "the peer's") ?? ReplayDifference(engine, engine.Propagated(), "our"));
     }
@@ -155,7 +155,7 @@ internal sealed class DifferentialRun : IDisposable
     /// <summary>Whether two replies differ only by a value's encoding. In Redis 8 and Valkey a string's encoding depends on its earlier keys, and that of a list near the size limit on how its nodes were split. <see cref="EncodingDifferentialTests"/> compares the cases with exact rules.</summary>
     private bool DiffersByLayout(Request request, ReadOnlySpan<byte> expected, ReadOnlySpan<byte> actual)
     {
-        if (_redis.Peer == Peer.Redis70 || request.Name != "OBJECT")
+        if (_redis.Peer == ReferenceServer.Redis70 || request.Name != "OBJECT")
         {
             return false;
         }

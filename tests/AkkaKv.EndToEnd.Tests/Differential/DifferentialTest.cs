@@ -40,11 +40,11 @@ internal static class DifferentialTest
     /// <param name="readers">Commands that read a whole value, the key left out: GET, SMEMBERS, LRANGE 0 -1.</param>
     public static void Run(
         int seed, int respVersion, int count, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, params string[][] readers) =>
-        Run(Peer.Redis70, seed, respVersion, count, commands, readers);
+        Run(ReferenceServer.Redis70, seed, respVersion, count, commands, readers);
 
     /// <summary>Fails when our engine and the given peer server differ, with the shortest commands that show it.</summary>
     public static void Run(
-        Peer peer, int seed, int respVersion, int count, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, params string[][] readers)
+        ReferenceServer peer, int seed, int respVersion, int count, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, params string[][] readers)
     {
         using RealRedis redis = new(peer);
         using DifferentialRun run = new(redis, respVersion, readers);

@@ -7,7 +7,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <summary>When values change their encoding, against Redis 8.8. OBJECT ENCODING of the key <c>k</c> is compared after every command.</summary>
 public sealed class EncodingDifferentialTests
 {
-    [RequiresProgram(Peer.Redis88Server)]
+    [RequiresProgram(ReferenceServer.Redis88Server)]
     public void A_list_is_a_quicklist_beyond_one_listpack_and_until_it_has_shrunk_to_half_of_one()
     {
         string element = new('x', 500);
@@ -21,7 +21,7 @@ public sealed class EncodingDifferentialTests
         ]);
     }
 
-    [RequiresProgram(Peer.Redis88Server)]
+    [RequiresProgram(ReferenceServer.Redis88Server)]
     public void A_set_is_an_intset_a_listpack_or_a_hashtable_by_its_limits() => Compare(
     [
         "CONFIG SET set-max-intset-entries 3 set-max-listpack-entries 5 set-max-listpack-value 4",
@@ -33,7 +33,7 @@ public sealed class EncodingDifferentialTests
         "CONFIG SET set-max-listpack-entries 0", "SADD k a",
     ]);
 
-    [RequiresProgram(Peer.Redis88Server)]
+    [RequiresProgram(ReferenceServer.Redis88Server)]
     public void Strings_and_sorted_sets_change_their_encoding_at_the_same_sizes() => Compare(
     [
         .. Enumerable.Range(38, 8).Select(length => $"SET k {new string('x', length)}"), "SET k 5", "OBJECT REFCOUNT k", "DEL k",
@@ -42,7 +42,7 @@ public sealed class EncodingDifferentialTests
 
     private static void Compare(string[] commands)
     {
-        using RealRedis redis = new(Peer.Redis88);
+        using RealRedis redis = new(ReferenceServer.Redis88);
         using RawConnection connection = redis.Connect();
         using EngineUnderTest engine = new(RedisVersion.Redis88);
         for (int i = 0; i < commands.Length; i++)

@@ -28,7 +28,7 @@ internal sealed class EngineUnderTest : ISessionHost, IReplicationStream, IDispo
         _session = _engine.Connect(this, "127.0.0.1:50001", "127.0.0.1:7001", NowMs);
     }
 
-    public ConnectionBuffers Buffers => default;
+    public ConnectionBufferSizes Buffers => default;
 
     private static long NowMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 

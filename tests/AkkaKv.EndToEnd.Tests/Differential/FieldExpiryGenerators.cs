@@ -16,7 +16,7 @@ internal static class FieldExpiryGenerators
         pool => [pool.Word("HPERSIST"), pool.Key(), .. Fields(pool)],
         pool => [pool.Word("HEXPIREAT"), pool.Key(), Time(pool, 2_000_000_000), .. Arrange(pool, Fields(pool), Condition(pool))],
         pool => [pool.Word("HPEXPIREAT"), pool.Key(), Time(pool, 2_000_000_000_000), .. Arrange(pool, Fields(pool), Condition(pool))],
-        pool => [pool.Word(pool.Peer == Peer.Valkey || pool.Chance(50) ? "HPEXPIRETIME" : "HEXPIRETIME"), pool.Key(), .. Fields(pool)],
+        pool => [pool.Word(pool.Peer == ReferenceServer.Valkey || pool.Chance(50) ? "HPEXPIRETIME" : "HEXPIRETIME"), pool.Key(), .. Fields(pool)],
         pool => [pool.Word(pool.Pick("HINCRBY", "HINCRBYFLOAT", "HSET")), pool.Key(), Field(pool), pool.Number(-9, 9)],
     ];
 
@@ -25,13 +25,13 @@ internal static class FieldExpiryGenerators
         pool.Word("HSETEX"), pool.Key(),
         .. Arrange(
             pool, Fields(pool, () => pool.Chance(90) ? pool.Number(0, 99) : pool.Value()),
-            NewerStringGenerators.Maybe(pool, pool.Peer == Peer.Valkey ? 30 : 0, "NX", "XX"),
+            NewerStringGenerators.Maybe(pool, pool.Peer == ReferenceServer.Valkey ? 30 : 0, "NX", "XX"),
             NewerStringGenerators.Maybe(pool, 30, "FNX", "FXX"), Expiry(pool, "KEEPTTL")),
     ];
 
     /// <summary>Orders a command's fields and options. Valkey requires the fields last.</summary>
     private static IEnumerable<byte[]> Arrange(ArgumentPool pool, byte[][] fields, params byte[][][] options) =>
-        pool.Peer == Peer.Valkey ? [.. NewerStringGenerators.Shuffled(pool, options), .. fields] : NewerStringGenerators.Shuffled(pool, [fields, .. options]);
+        pool.Peer == ReferenceServer.Valkey ? [.. NewerStringGenerators.Shuffled(pool, options), .. fields] : NewerStringGenerators.Shuffled(pool, [fields, .. options]);
 
     private static byte[] Field(ArgumentPool pool) => ArgumentPool.Bytes(pool.Pick("f0", "1", "f2", "3", "f4"));
 
@@ -41,7 +41,7 @@ internal static class FieldExpiryGenerators
         return [pool.Word("FIELDS"), Number(value is null ? items.Length : items.Length / 2), .. items];
     }
 
-    private static byte[][] Condition(ArgumentPool pool) => pool.Peer == Peer.Valkey && pool.Chance(20)
+    private static byte[][] Condition(ArgumentPool pool) => pool.Peer == ReferenceServer.Valkey && pool.Chance(20)
         ? [pool.Word("XX"), pool.Word(pool.Pick("GT", "LT"))]
         : NewerStringGenerators.Maybe(pool, 50, "NX", "XX", "GT", "LT");
 

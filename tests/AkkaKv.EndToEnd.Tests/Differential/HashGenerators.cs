@@ -86,7 +86,7 @@ internal static class HashGenerators
 
         if (pool.Chance(10))
         {
-            yield return pool.Word(pool.Pick<string>("COUNT", "MATCH", pool.Peer == Harness.Peer.Redis70 ? "bogus" : "NOVALUES", "TYPE"));
+            yield return pool.Word(pool.Pick<string>("COUNT", "MATCH", pool.Peer == Harness.ReferenceServer.Redis70 ? "bogus" : "NOVALUES", "TYPE"));
         }
     }
 }

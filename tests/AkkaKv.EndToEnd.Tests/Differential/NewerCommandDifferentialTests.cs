@@ -17,27 +17,27 @@ public sealed class NewerCommandDifferentialTests
 
     public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
 
-    [RequiresProgramTheory(Peer.Redis88Server)]
+    [RequiresProgramTheory(ReferenceServer.Redis88Server)]
     [MemberData(nameof(Seeds))]
     public void Replies_events_and_streams_of_strings_and_keys_are_those_of_Redis_8(int seed, int respVersion) =>
-        Run(Peer.Redis88, seed, respVersion, AllEvents,
+        Run(ReferenceServer.Redis88, seed, respVersion, AllEvents,
             [.. StringGenerators.All, .. KeyGenerators.All, .. NewerStringGenerators.All, .. NewerStringGenerators.All, FieldExpiryGenerators.All[0]]);
 
-    [RequiresProgramTheory(Peer.Redis88Server)]
+    [RequiresProgramTheory(ReferenceServer.Redis88Server)]
     [MemberData(nameof(Seeds))]
     public void Replies_events_and_streams_of_hashes_are_those_of_Redis_8(int seed, int respVersion) =>
-        Run(Peer.Redis88, seed, respVersion, AllEvents,
+        Run(ReferenceServer.Redis88, seed, respVersion, AllEvents,
             [.. HashGenerators.All, .. FieldExpiryGenerators.All, .. FieldExpiryGenerators.All, .. FieldExpiryGenerators.All]);
 
     /// <summary>
     /// Keyspace events are not compared with Valkey, because ours follow Redis's. Nor are malformed requests, because Valkey accepts different ones.
     /// </summary>
-    [RequiresProgramTheory(Peer.ValkeyServer)]
+    [RequiresProgramTheory(ReferenceServer.ValkeyServer)]
     [MemberData(nameof(Seeds))]
     public void Replies_and_streams_of_the_newer_commands_are_those_of_Valkey(int seed, int respVersion) =>
-        Run(Peer.Valkey, seed, respVersion, "", [.. NewerStringGenerators.All, .. FieldExpiryGenerators.All, .. FieldExpiryGenerators.All]);
+        Run(ReferenceServer.Valkey, seed, respVersion, "", [.. NewerStringGenerators.All, .. FieldExpiryGenerators.All, .. FieldExpiryGenerators.All]);
 
-    [RequiresProgram(Peer.Redis88Server)]
+    [RequiresProgram(ReferenceServer.Redis88Server)]
     public void Each_command_that_overwrites_a_key_says_so_as_in_Redis_8()
     {
         string[] lines =
@@ -52,22 +52,22 @@ public sealed class NewerCommandDifferentialTests
         Compare(lines.Select(line => Request.Of(line.Split(' '))));
     }
 
-    [RequiresProgram(Peer.Redis88Server)]
+    [RequiresProgram(ReferenceServer.Redis88Server)]
     public void SCAN_reads_its_cursor_as_Redis_8_does() =>
         Compare(
             ((string[])["0", "", " ", " 0", "0 ", "+0", "-0", "00", "-", "-5", "abc", "99999999999999999999"]).Select(cursor => Request.Of("SCAN", cursor)));
 
     private static void Compare(IEnumerable<Request> requests)
     {
-        using RealRedis redis = new(Peer.Redis88);
-        using NewerCommandRun run = new(redis, respVersion: 2, "AEnocSTIV");
+        using RealRedis redis = new(ReferenceServer.Redis88);
+        using NewerCommandComparison run = new(redis, respVersion: 2, "AEnocSTIV");
         Assert.Null(run.Difference([.. requests]));
     }
 
-    private static void Run(Peer peer, int seed, int respVersion, string letters, Func<ArgumentPool, IEnumerable<byte[]>>[] commands)
+    private static void Run(ReferenceServer peer, int seed, int respVersion, string letters, Func<ArgumentPool, IEnumerable<byte[]>>[] commands)
     {
         using RealRedis redis = new(peer);
-        using NewerCommandRun run = new(redis, respVersion, letters);
+        using NewerCommandComparison run = new(redis, respVersion, letters);
         string? Difference(IEnumerable<Step> steps) => run.Difference([.. steps.SelectMany(step => step.Requests)]);
         for (int round = 0; round < DifferentialTest.RoundsOr(RoundsDefault); round++)
         {
@@ -81,9 +81,9 @@ public sealed class NewerCommandDifferentialTests
         }
     }
 
-    private static IEnumerable<Request> Draw(Peer peer, int seed, Func<ArgumentPool, IEnumerable<byte[]>>[] commands)
+    private static IEnumerable<Request> Draw(ReferenceServer peer, int seed, Func<ArgumentPool, IEnumerable<byte[]>>[] commands)
     {
-        if (peer != Peer.Valkey)
+        if (peer != ReferenceServer.Valkey)
         {
             return new CommandGenerator(seed, commands, peer).Steps(CommandsPerRound).SelectMany(step => step.Requests);
         }

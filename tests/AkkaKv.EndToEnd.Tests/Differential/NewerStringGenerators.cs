@@ -13,10 +13,10 @@ internal static class NewerStringGenerators
     [
         pool => [pool.Word("SET"), pool.Key(), Small(pool)],
         pool => [pool.Word("SET"), pool.Key(), Small(pool), .. Shuffled(pool, Comparison(pool), Maybe(pool, 30, "GET"), Expiry(pool, "KEEPTTL"))],
-        pool => pool.Peer == Peer.Valkey
+        pool => pool.Peer == ReferenceServer.Valkey
             ? [pool.Word("DELIFEQ"), pool.Key(), Small(pool)]
             : [pool.Word("DELEX"), pool.Key(), .. pool.Chance(80) ? Comparison(pool) : []],
-        pool => [pool.Word(pool.Peer == Peer.Valkey ? "GET" : "DIGEST"), pool.Key()],
+        pool => [pool.Word(pool.Peer == ReferenceServer.Valkey ? "GET" : "DIGEST"), pool.Key()],
         MultiSet,
         Increment,
         Increment,
@@ -34,7 +34,7 @@ internal static class NewerStringGenerators
 
     private static byte[] Small(ArgumentPool pool) => ArgumentPool.Bytes(pool.Random.Next(1, 4).ToString(CultureInfo.InvariantCulture));
 
-    private static byte[][] Comparison(ArgumentPool pool) => pool.Peer == Peer.Valkey ? [pool.Word("IFEQ"), Small(pool)]
+    private static byte[][] Comparison(ArgumentPool pool) => pool.Peer == ReferenceServer.Valkey ? [pool.Word("IFEQ"), Small(pool)]
         : pool.Chance(50) ? [pool.Word(pool.Pick("IFEQ", "IFNE")), Small(pool)]
         : [pool.Word(pool.Pick("IFDEQ", "IFDNE")), ArgumentPool.Bytes(pool.Pick<string>(Digests))];
 
@@ -58,7 +58,7 @@ internal static class NewerStringGenerators
 
     private static IEnumerable<byte[]> Increment(ArgumentPool pool)
     {
-        if (pool.Peer == Peer.Valkey)
+        if (pool.Peer == ReferenceServer.Valkey)
         {
             return [pool.Word("INCR"), pool.Key()];
         }

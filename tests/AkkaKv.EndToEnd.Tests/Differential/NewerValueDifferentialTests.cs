@@ -49,26 +49,26 @@ public sealed class NewerValueDifferentialTests
         }
     }
 
-    [RequiresProgramTheory(Peer.Redis88Server)]
+    [RequiresProgramTheory(ReferenceServer.Redis88Server)]
     [MemberData(nameof(GroupsAndSeeds))]
     public void Replies_and_data_are_those_of_redis_8(string group, int seed, int respVersion) =>
-        DifferentialTest.Run(Peer.Redis88, seed, respVersion, CommandsPerSeed, Commands[group], Readers);
+        DifferentialTest.Run(ReferenceServer.Redis88, seed, respVersion, CommandsPerSeed, Commands[group], Readers);
 
-    [RequiresProgramTheory(Peer.ValkeyServer)]
+    [RequiresProgramTheory(ReferenceServer.ValkeyServer)]
     [MemberData(nameof(Seeds))]
     public void The_options_that_only_valkey_has_work_as_there(int seed, int respVersion) =>
         DifferentialTest.Run(
-            Peer.Valkey, seed, respVersion, CommandsPerSeed,
+            ReferenceServer.Valkey, seed, respVersion, CommandsPerSeed,
             [.. ValkeyOptions, pool => [pool.Word("SET"), pool.Key(), pool.Value()], pool => [pool.Word("DEL"), pool.Key()]], Readers);
 
-    [RequiresProgram(Peer.Redis70Server)]
+    [RequiresProgram(ReferenceServer.Redis70Server)]
     public void Redis_7_executes_the_stream_of_the_newer_options_and_ends_with_the_same_data()
     {
         using RealRedis redis = new();
         using RawConnection connection = redis.Connect();
         using EngineUnderTest engine = new();
         Request digest = Request.Of("DEBUG", "DIGEST");
-        CommandGenerator generator = new(1, [.. ValkeyOptions, .. SortedSetGenerators.Redis8, .. BitmapGenerators.Redis8], Peer.Valkey);
+        CommandGenerator generator = new(1, [.. ValkeyOptions, .. SortedSetGenerators.Redis8, .. BitmapGenerators.Redis8], ReferenceServer.Valkey);
         foreach (Request request in generator.Steps(3000).SelectMany(step => step.Requests))
         {
             engine.Execute(request);
@@ -85,7 +85,7 @@ public sealed class NewerValueDifferentialTests
         Assert.Equal(engine.Execute(digest), connection.Execute([digest])[0]);
     }
 
-    [RequiresProgram(Peer.Redis88Server)]
+    [RequiresProgram(ReferenceServer.Redis88Server)]
     public void Doubles_have_the_digits_of_redis_8_in_replies_scripts_and_digests()
     {
         const string Script = "local n = tonumber(ARGV[1]) return {redis.call('ECHO', n), {double = n}, redis.call('ZSCORE', 'z', ARGV[1])}";
@@ -103,7 +103,7 @@ public sealed class NewerValueDifferentialTests
                 .Where(double.IsFinite)
                 .Select(number => number.ToString("R", CultureInfo.InvariantCulture)),
         ];
-        using RealRedis redis = new(Peer.Redis88);
+        using RealRedis redis = new(ReferenceServer.Redis88);
         using DifferentialRun run = new(redis, respVersion: 3, ["ZRANGE", "0", "-1", "WITHSCORES"]);
         IEnumerable<Request> requests = numbers.Select(number => Request.Of("ZADD", "z", number, number))
             .Concat(numbers.Take(300).Concat(["inf", "-inf", "nan", "1e23"]).Select(number => Request.Of("EVAL", Script, "0", number)));
@@ -111,10 +111,10 @@ public sealed class NewerValueDifferentialTests
         Assert.True(difference is null, difference);
     }
 
-    [RequiresProgram(Peer.Redis88Server)]
+    [RequiresProgram(ReferenceServer.Redis88Server)]
     public void The_simd_switch_of_pfdebug_is_answered_as_by_redis_8()
     {
-        using RealRedis redis = new(Peer.Redis88);
+        using RealRedis redis = new(ReferenceServer.Redis88);
         using RawConnection connection = redis.Connect();
         using EngineUnderTest engine = new(RedisVersion.Redis88);
 

@@ -21,25 +21,25 @@ internal static class PeerSyntax
     public static bool IsNewer(string since, RedisVersion version) => Version.TryParse(since, out Version? first) && first > Version.Parse(version.Number());
 
     /// <summary>Rewrites a generated command that accidentally uses syntax of another Redis or Valkey version, or that would trigger a known bug in the compared server.</summary>
-    public static void Adapt(Peer peer, List<byte[]> arguments)
+    public static void Adapt(ReferenceServer peer, List<byte[]> arguments)
     {
         string name = Encoding.Latin1.GetString(arguments[0]).ToUpperInvariant();
-        if (name is "ZRANK" or "ZREVRANK" && arguments.Count > 3 && peer == Peer.Redis70)
+        if (name is "ZRANK" or "ZREVRANK" && arguments.Count > 3 && peer == ReferenceServer.Redis70)
         {
             // Redis 7.0 refuses the extra arguments as an arity error, which also aborts a transaction.
             arguments.RemoveRange(3, arguments.Count - 3);
         }
-        else if (name == "BITCOUNT" && arguments.Count == 3 && DecimalNumber.TryParse(arguments[2], out _) != (peer == Peer.Valkey))
+        else if (name == "BITCOUNT" && arguments.Count == 3 && DecimalNumber.TryParse(arguments[2], out _) != (peer == ReferenceServer.Valkey))
         {
             // Only Valkey takes a start without an end, and it has another error than Redis for a bad one.
             arguments.Add("-1"u8.ToArray());
         }
-        else if (name == "LSET" && arguments.Count > 2 && peer != Peer.Redis70 && DecimalNumber.TryParse(arguments[2], out long index) && index != (int)index)
+        else if (name == "LSET" && arguments.Count > 2 && peer != ReferenceServer.Redis70 && DecimalNumber.TryParse(arguments[2], out long index) && index != (int)index)
         {
             // Redis 8 and Valkey truncate the index to 32 bits and overwrite another element. AkkaKv refuses it as out of range.
             arguments[2] = "2147483647"u8.ToArray();
         }
-        else if (peer == Peer.Valkey && (name.StartsWith("GEO", StringComparison.Ordinal) || name == "ZADD"))
+        else if (peer == ReferenceServer.Valkey && (name.StartsWith("GEO", StringComparison.Ordinal) || name == "ZADD"))
         {
             // Valkey reads no hexadecimal doubles.
             arguments.RemoveAll(argument => argument.AsSpan().StartsWith("0x"u8));

@@ -12,9 +12,9 @@ internal sealed class RealRedis : IDisposable
 
     /// <param name="peer">The kind of server to start; Redis 7.0 if null.</param>
     /// <param name="options">Extra command-line options for the server.</param>
-    public RealRedis(Peer? peer = null, params string[] options)
+    public RealRedis(ReferenceServer? peer = null, params string[] options)
     {
-        Peer = peer ?? Peer.Redis70;
+        Peer = peer ?? ReferenceServer.Redis70;
         Port = FreePorts.One();
         ProcessStartInfo start = new(Peer.Server) { RedirectStandardOutput = true };
         foreach (string argument in (string[])[
@@ -40,7 +40,7 @@ internal sealed class RealRedis : IDisposable
         }
     }
 
-    public Peer Peer { get; }
+    public ReferenceServer Peer { get; }
 
     public int Port { get; }
 

@@ -22,12 +22,12 @@ public sealed class Redis8StreamDifferentialTests
 
     public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
 
-    [RequiresProgramTheory(Peer.Redis88Server)]
+    [RequiresProgramTheory(ReferenceServer.Redis88Server)]
     [MemberData(nameof(Seeds))]
     public void Replies_replicas_and_payloads_agree_with_redis_server(int seed, int respVersion)
     {
-        using RealRedis redis = new(Peer.Redis88, "--stream-node-max-entries", "7");
-        using RealRedis redisReplica = new(Peer.Redis88, "--stream-node-max-entries", "7", "--replicaof", "127.0.0.1", $"{redis.Port}");
+        using RealRedis redis = new(ReferenceServer.Redis88, "--stream-node-max-entries", "7");
+        using RealRedis redisReplica = new(ReferenceServer.Redis88, "--stream-node-max-entries", "7", "--replicaof", "127.0.0.1", $"{redis.Port}");
         using ReplicationTap tap = new(redis);
         using RawConnection theirs = redis.Connect(), theirReplica = redisReplica.Connect(), control = redis.Connect();
         theirs.Ask("HELLO", $"{respVersion}");
@@ -78,9 +78,9 @@ public sealed class Redis8StreamDifferentialTests
 
     private static List<Request> Draw(int seed)
     {
-        ArgumentPool pool = new(new Random(seed), Peer.Redis88);
+        ArgumentPool pool = new(new Random(seed), ReferenceServer.Redis88);
         List<Request> requests = [];
-        foreach (Step step in new CommandGenerator(seed, [.. StreamGenerators.All, .. StreamGenerators.Newer], Peer.Redis88).Steps(CommandsPerRound))
+        foreach (Step step in new CommandGenerator(seed, [.. StreamGenerators.All, .. StreamGenerators.Newer], ReferenceServer.Redis88).Steps(CommandsPerRound))
         {
             // Skip OBJECT: this test is not about the encodings of other types.
             requests.AddRange(step.Requests.Where(request => request.Name != "OBJECT"));

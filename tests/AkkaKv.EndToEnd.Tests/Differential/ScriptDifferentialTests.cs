@@ -20,22 +20,22 @@ public sealed class ScriptDifferentialTests
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Files))]
-    public void Scripts_do_what_they_do_in_redis_server(string file, int respVersion) => CompareScripts(Peer.Redis70, file, respVersion);
+    public void Scripts_do_what_they_do_in_redis_server(string file, int respVersion) => CompareScripts(ReferenceServer.Redis70, file, respVersion);
 
-    [RequiresProgramTheory(Peer.Redis88Server)]
+    [RequiresProgramTheory(ReferenceServer.Redis88Server)]
     [InlineData("language.lua", 3)]
     [InlineData("libraries.lua", 2)]
     [InlineData("redis8.lua", 2)]
     [InlineData("redis8.lua", 3)]
-    public void Scripts_do_what_they_do_in_redis_8(string file, int respVersion) => CompareScripts(Peer.Redis88, file, respVersion);
+    public void Scripts_do_what_they_do_in_redis_8(string file, int respVersion) => CompareScripts(ReferenceServer.Redis88, file, respVersion);
 
-    private static void CompareScripts(Peer peer, string file, int respVersion)
+    private static void CompareScripts(ReferenceServer peer, string file, int respVersion)
     {
         using RealRedis redis = new(peer);
         DifferentialRun run = new(redis, respVersion, ["GET"]);
 
         // With a newer peer the stream is replayed and compared with the data, which a script can make differ on purpose.
-        IEnumerable<string> scripts = ReadScripts(file).Where(script => peer == Peer.Redis70 || !script.Contains("REPL_NONE", StringComparison.Ordinal));
+        IEnumerable<string> scripts = ReadScripts(file).Where(script => peer == ReferenceServer.Redis70 || !script.Contains("REPL_NONE", StringComparison.Ordinal));
         Step[] steps = [.. scripts.Select(script => new Step([Request.Of("EVAL", script, "2", "k1", "k2", "first", "2")]))];
         if (run.Difference(steps) is null)
         {
@@ -54,20 +54,20 @@ public sealed class ScriptDifferentialTests
         DifferentialTest.Run(
             seed, respVersion, RandomScriptsPerSeed, ScriptGenerators.All, ["GET"], ["LRANGE", "0", "-1"], ["HGETALL"], ["ZRANGE", "0", "-1", "WITHSCORES"]);
 
-    [RequiresProgram(Peer.Redis88Server)]
+    [RequiresProgram(ReferenceServer.Redis88Server)]
     public void Random_scripts_and_transactions_do_what_they_do_in_redis_8() =>
         DifferentialTest.Run(
-            Peer.Redis88, seed: 4, respVersion: 3, RandomScriptsPerSeed / 4, ScriptGenerators.All, ["GET"], ["LRANGE", "0", "-1"], ["HGETALL"]);
+            ReferenceServer.Redis88, seed: 4, respVersion: 3, RandomScriptsPerSeed / 4, ScriptGenerators.All, ["GET"], ["LRANGE", "0", "-1"], ["HGETALL"]);
 
     [RequiresProgramTheory("redis-server")]
     [InlineData(2)]
     [InlineData(3)]
-    public void Functions_do_what_they_do_in_redis_server(int respVersion) => CompareFunctions(Peer.Redis70, respVersion);
+    public void Functions_do_what_they_do_in_redis_server(int respVersion) => CompareFunctions(ReferenceServer.Redis70, respVersion);
 
-    [RequiresProgram(Peer.Redis88Server)]
-    public void Functions_do_what_they_do_in_redis_8() => CompareFunctions(Peer.Redis88, respVersion: 3);
+    [RequiresProgram(ReferenceServer.Redis88Server)]
+    public void Functions_do_what_they_do_in_redis_8() => CompareFunctions(ReferenceServer.Redis88, respVersion: 3);
 
-    private static void CompareFunctions(Peer peer, int respVersion)
+    private static void CompareFunctions(ReferenceServer peer, int respVersion)
     {
         using RealRedis redis = new(peer);
         Step[] steps = [.. FunctionCommands.Select(arguments => new Step([Request.Of(arguments)]))];

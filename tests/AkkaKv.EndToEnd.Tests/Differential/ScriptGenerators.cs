@@ -66,7 +66,7 @@ internal static class ScriptGenerators
         private int _replies;
 
         /// <summary>A Lua error text with a line feed, for Redis 7.0 only. Redis 8.8 leaves the line feed in its reply, which is invalid RESP.</summary>
-        private string TwoLines => pool.Peer == Peer.Redis70 ? "'a\\nb'" : "'a b'";
+        private string TwoLines => pool.Peer == ReferenceServer.Redis70 ? "'a\\nb'" : "'a b'";
 
         public string Text()
         {

@@ -24,12 +24,12 @@ public sealed class VectorSetDifferentialTests
     private static readonly string[] Mistakes =
         ["x", "0", "-1", "1000001", "[e1", "(", "+", "RAW", "BIN", "M", "EF", "REDUCE", "FP32", "COUNT", "FILTER", "EPSILON", "FILTER-EF", "plain", "none"];
 
-    [RequiresProgramTheory(Peer.Redis88Server)]
+    [RequiresProgramTheory(ReferenceServer.Redis88Server)]
     [InlineData(2)]
     [InlineData(3)]
     public async Task Random_commands_get_the_replies_of_Redis_and_the_sets_can_be_restored_both_ways(int version)
     {
-        using var redis = new RealRedis(Peer.Redis88);
+        using var redis = new RealRedis(ReferenceServer.Redis88);
         await using var node = await InProcessNode.StartAsync();
         using RawConnection theirs = redis.Connect(), ours = new(node.Port);
         foreach (var connection in (RawConnection[])[theirs, ours])
@@ -69,12 +69,12 @@ public sealed class VectorSetDifferentialTests
         }
     }
 
-    [RequiresProgramTheory(Peer.Redis88Server)]
+    [RequiresProgramTheory(ReferenceServer.Redis88Server)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_replica_gets_the_sets_by_the_snapshot_and_by_the_stream(bool isRedisMaster)
     {
-        using var redis = new RealRedis(Peer.Redis88, "--repl-diskless-sync-delay", "0");
+        using var redis = new RealRedis(ReferenceServer.Redis88, "--repl-diskless-sync-delay", "0");
         await using var node = await InProcessNode.StartAsync();
         var (masterPort, replicaPort) = isRedisMaster ? (redis.Port, node.Port) : (node.Port, redis.Port);
         using RawConnection master = new(masterPort), replica = new(replicaPort);

@@ -13,7 +13,7 @@ public sealed class PartitionedMembershipTests : IDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     private readonly TestDirectory _directory = new();
-    private readonly ClusterLinks _links = new();
+    private readonly ClusterPartitionProxy _links = new();
     private readonly int _ports = FreePorts.Block(3 * NodeCount);
     private readonly TestProcess[] _nodes;
 

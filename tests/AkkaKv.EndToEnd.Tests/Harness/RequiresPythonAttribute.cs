@@ -14,7 +14,7 @@ public sealed class RequiresPythonAttribute : FactAttribute
     public const string Program = "/usr/bin/python3";
 
     /// <summary>Skips the test unless the system's Python has the named module.</summary>
-    public RequiresPythonAttribute(string module) => Skip = NodeScripts.ScriptFolder is null ? "needs the source tree, which is not above the tests' binaries"
+    public RequiresPythonAttribute(string module) => Skip = NodeJsScripts.ScriptFolder is null ? "needs the source tree, which is not above the tests' binaries"
         : Has(module) ? null
         : $"needs {Program} with the module {module}, which this machine does not have";
 

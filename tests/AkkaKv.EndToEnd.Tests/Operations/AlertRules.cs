@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Operations;
 /// <summary>The alert rules for Prometheus and their cases for promtool, in the source tree.</summary>
 internal static class AlertRules
 {
-    private static readonly string Project = Path.GetDirectoryName(NodeScripts.ScriptFolder)!;
+    private static readonly string Project = Path.GetDirectoryName(NodeJsScripts.ScriptFolder)!;
 
     public static string RulesFile { get; } = Path.GetFullPath("../../docker/helm/akkakv/files/alerts.yaml", Project);
 

@@ -8,7 +8,7 @@ internal static class BrowserScripts
 {
     private static readonly string? Chromium = InstalledPrograms.Find("chromium") ?? InstalledPrograms.Find("chromium-browser") ?? InstalledPrograms.Find(
         "google-chrome");
-    private static readonly string Folder = Path.Combine(NodeScripts.ScriptFolder ?? "", "..", "browser");
+    private static readonly string Folder = Path.Combine(NodeJsScripts.ScriptFolder ?? "", "..", "browser");
 
     /// <summary>The reason to skip the browser tests; null if they can run.</summary>
     public static string? WhyMissing() => InstalledPrograms.WhyMissing("node", Path.GetFileName(Chromium ?? "chromium"))

@@ -113,19 +113,19 @@ public sealed class AofExchangeTests
         return digest;
     }
 
-    private static async Task<AofPeer> RedisAsync(string folder, params string[] arguments)
+    private static async Task<RedisOnAofDirectory> RedisAsync(string folder, params string[] arguments)
     {
-        var peer = new AofPeer(folder, arguments);
+        var peer = new RedisOnAofDirectory(folder, arguments);
         await Eventually.TrueAsync("redis-server", async () => (await RespConnection.OnceAsync(peer.Port, "PING")).Text == "PONG");
         return peer;
     }
 
     /// <summary>A redis-server that runs on an AkkaKv node's data directory.</summary>
-    private sealed class AofPeer : IDisposable
+    private sealed class RedisOnAofDirectory : IDisposable
     {
         private readonly TestProcess _process;
 
-        public AofPeer(string folder, string[] arguments) => _process = TestProcess.Start("redis-server", [
+        public RedisOnAofDirectory(string folder, string[] arguments) => _process = TestProcess.Start("redis-server", [
             "--port", $"{Port}", "--bind", "127.0.0.1", "--dir", folder, "--save", "", "--appendonly", "yes", "--enable-debug-command", "yes", .. arguments,
         ]);
 

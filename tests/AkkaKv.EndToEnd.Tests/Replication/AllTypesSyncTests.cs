@@ -11,9 +11,9 @@ public sealed class AllTypesSyncTests
     [RequiresProgram("redis-server")]
     public async Task Data_of_every_type_go_from_redis_through_ours_to_redis()
     {
-        using var first = await RedisPeer.StartAsync("--enable-debug-command", "yes");
+        using var first = await RedisReplicationServer.StartAsync("--enable-debug-command", "yes");
         await using var ours = await InProcessNode.StartAsync();
-        using var last = await RedisPeer.StartAsync("--enable-debug-command", "yes");
+        using var last = await RedisReplicationServer.StartAsync("--enable-debug-command", "yes");
         await FillAsync(first);
         await first.CallAsync(
             "FUNCTION", "LOAD", "#!lua name=mine\nredis.register_function{function_name='answer', callback=function() return 42 end, flags={'no-writes'}}");
@@ -33,7 +33,7 @@ public sealed class AllTypesSyncTests
     public async Task A_resynchronisation_during_writes_to_large_values_ends_with_equal_data()
     {
         await using var ours = await InProcessNode.StartAsync();
-        using var redis = await RedisPeer.StartAsync("--enable-debug-command", "yes");
+        using var redis = await RedisReplicationServer.StartAsync("--enable-debug-command", "yes");
         await FillLargeAsync(ours, 20_000);
         using (var connection = await RespConnection.OpenAsync(ours.Port))
         {
@@ -56,7 +56,7 @@ public sealed class AllTypesSyncTests
     }
 
     /// <summary>Writes values of every type, small and large, some with an expiry, into two databases.</summary>
-    private static async Task FillAsync(RedisPeer redis)
+    private static async Task FillAsync(RedisReplicationServer redis)
     {
         using var connection = await RespConnection.OpenAsync(redis.Port);
         for (var number = 0; number < Keys; number++)

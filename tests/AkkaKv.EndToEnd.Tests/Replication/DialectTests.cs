@@ -11,18 +11,18 @@ namespace AkkaKv.EndToEnd.Tests.Replication;
 /// <summary>Each Redis or Valkey replica gets data in a form that it understands, or is refused with the key and the reason.</summary>
 public sealed class DialectTests
 {
-    [RequiresProgram(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
+    [RequiresProgram(ReferenceServer.Redis70Server, ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
     public async Task Only_the_replica_that_cannot_hold_an_expiring_field_is_disconnected_and_it_returns_when_the_field_is_gone()
     {
         using var master = await DataNode.StartAsync();
         using var client = new RawConnection(master.Port);
         client.Ask("HSET", "h", "f", "v", "g", "w");
         string[] follow = ["--replicaof", "127.0.0.1", $"{master.Port}"];
-        using var old = new RealRedis(Peer.Redis70, follow);
-        using var valkey = new RealRedis(Peer.Valkey, follow);
+        using var old = new RealRedis(ReferenceServer.Redis70, follow);
+        using var valkey = new RealRedis(ReferenceServer.Valkey, follow);
 
         // Without the RDB channel, Redis 8.8's handshake is the same as that of Redis 7.0 and 7.4.
-        using var newer = new RealRedis(Peer.Redis88, [.. follow, "--repl-rdb-channel", "no"]);
+        using var newer = new RealRedis(ReferenceServer.Redis88, [.. follow, "--repl-rdb-channel", "no"]);
         Assert.Equal(3, client.Ask("WAIT", "3", "15000").Integer);
 
         client.Execute([Request.Of("MULTI"), Request.Of("SET", "with", "it"), Request.Of("HEXPIRE", "h", "1000", "FIELDS", "1", "f"), Request.Of("EXEC")]);
@@ -39,24 +39,24 @@ public sealed class DialectTests
         Assert.Equal("4", await RespConnection.InfoAsync(master.Port, "stats", "sync_full"));
     }
 
-    [RequiresProgram(Peer.Redis88Server, Peer.ValkeyServer)]
+    [RequiresProgram(ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
     public async Task The_newer_state_of_streams_goes_to_Redis_8_and_not_to_Valkey()
     {
         await using var master = await InProcessNode.StartAsync();
         using var client = new RawConnection(master.Port);
         string[] follow = ["--replicaof", "127.0.0.1", $"{master.Port}"];
-        using var attached = new RealRedis(Peer.Valkey, follow);
+        using var attached = new RealRedis(ReferenceServer.Valkey, follow);
         Assert.Equal(1, client.Ask("WAIT", "1", "15000").Integer);
         string[] add = ["XADD", "s", "IDMP", "producer", "first", "*", "f", "v"];
         var id = client.Ask(add).Text;
         await AssertRefusedAsync(attached);
 
         // A replica that attaches later is recognised as incompatible only when its snapshot is made.
-        using var late = new RealRedis(Peer.Valkey, follow);
+        using var late = new RealRedis(ReferenceServer.Valkey, follow);
         await Eventually.TrueAsync("the snapshot", async () => await master.InfoAsync("stats", "sync_full") == "2");
         await AssertRefusedAsync(late);
 
-        using var redis = new RealRedis(Peer.Redis88, follow);
+        using var redis = new RealRedis(ReferenceServer.Redis88, follow);
         await ServerContent.AssertReplicatedAsync(master.Port, redis.Port);
         await RespConnection.OnceAsync(redis.Port, "REPLICAOF", "NO", "ONE");
         Assert.Equal(id, (await RespConnection.OnceAsync(redis.Port, add)).Text);
@@ -74,17 +74,17 @@ public sealed class DialectTests
         }
     }
 
-    [RequiresProgram(Peer.Redis88Server, Peer.ValkeyServer)]
+    [RequiresProgram(ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
     public async Task A_document_goes_to_no_replica_without_modules_by_the_stream_or_by_a_snapshot()
     {
         await using var master = await InProcessNode.StartAsync();
         using var client = new RawConnection(master.Port);
         string[] follow = ["--replicaof", "127.0.0.1", $"{master.Port}"];
-        using var redis = new RealRedis(Peer.Redis88, follow);
+        using var redis = new RealRedis(ReferenceServer.Redis88, follow);
         Assert.Equal(1, client.Ask("WAIT", "1", "15000").Integer);
 
         client.Ask("JSON.SET", "j", "$", "{}");
-        using var valkey = new RealRedis(Peer.Valkey, follow);
+        using var valkey = new RealRedis(ReferenceServer.Valkey, follow);
 
         await Eventually.TrueAsync("the snapshot", async () => await master.InfoAsync("stats", "sync_full") == "2");
         await Eventually.TrueAsync("the end of the links", async () => await master.InfoAsync("replication", "connected_slaves") == "0");
@@ -94,12 +94,12 @@ public sealed class DialectTests
         Assert.False(redis.HasEnded || valkey.HasEnded);
     }
 
-    [RequiresProgram(Peer.Redis88Server, Peer.ValkeyServer)]
+    [RequiresProgram(ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
     public async Task A_vector_set_goes_to_Redis_8_and_not_to_Valkey_by_the_stream_a_snapshot_or_a_conversion()
     {
         await using var master = await InProcessNode.StartAsync();
         using var client = new RawConnection(master.Port);
-        using var valkey = new RealRedis(Peer.Valkey, "--replicaof", "127.0.0.1", $"{master.Port}");
+        using var valkey = new RealRedis(ReferenceServer.Valkey, "--replicaof", "127.0.0.1", $"{master.Port}");
         Assert.Equal(1, client.Ask("WAIT", "1", "15000").Integer);
 
         client.Ask("VADD", "v", "VALUES", "1", "1", "a");
@@ -109,19 +109,19 @@ public sealed class DialectTests
         Assert.Contains("the key \"v\" is a vector set", AskForSnapshot(master.Port, valkey.Port, "version", "9.1.0"));
         Assert.Contains("the key \"v\" is a vector set", Convert(Dialect.Redis74WithModules));
         Assert.Null(Convert(Dialect.Redis80));
-        using var redis = new RealRedis(Peer.Redis88, "--dir", master.Folder, "--dbfilename", "converted.rdb");
+        using var redis = new RealRedis(ReferenceServer.Redis88, "--dir", master.Folder, "--dbfilename", "converted.rdb");
         Assert.Equal(1, (await RespConnection.OnceAsync(redis.Port, "VCARD", "v")).Integer);
 
         string? Convert(Dialect dialect) => new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance, databaseCount: 16).Convert(
             Path.Combine(master.Folder, $"127.0.0.1-{master.Port}", "dump.rdb"), Path.Combine(master.Folder, "converted.rdb"), dialect, appendFileName: null);
     }
 
-    [RequiresProgram(Peer.Redis88Server)]
+    [RequiresProgram(ReferenceServer.Redis88Server)]
     public async Task Another_server_on_the_announced_port_is_not_taken_for_the_replica()
     {
         using var master = await DataNode.StartAsync();
         await using var otherNode = await InProcessNode.StartAsync("akkakv.gateway.password=secret");
-        using var otherMaster = new RealRedis(Peer.Redis88);
+        using var otherMaster = new RealRedis(ReferenceServer.Redis88);
         foreach (var port in (int[])[master.Port, otherNode.Port, otherMaster.Port])
         {
             AskForSnapshot(master.Port, port);
@@ -129,7 +129,7 @@ public sealed class DialectTests
         }
     }
 
-    [RequiresProgram(Peer.Redis88Server)]
+    [RequiresProgram(ReferenceServer.Redis88Server)]
     public async Task A_Redis_that_comes_by_TLS_is_asked_by_TLS()
     {
         using var authority = new TestAuthority();
@@ -137,17 +137,17 @@ public sealed class DialectTests
         await using var master = await InProcessNode.StartAsync(authority.Settings(tlsPort));
         await master.CallAsync("XADD", "s", "IDMP", "producer", "first", "*", "f", "v");
         using var redis = new RealRedis(
-            Peer.Redis88, "--replicaof", "127.0.0.1", $"{tlsPort}", "--tls-port", $"{FreePorts.One()}", "--tls-replication", "yes",
+            ReferenceServer.Redis88, "--replicaof", "127.0.0.1", $"{tlsPort}", "--tls-port", $"{FreePorts.One()}", "--tls-replication", "yes",
             "--tls-ca-cert-file", authority.CaFile, "--tls-cert-file", authority.Node.CertFile, "--tls-key-file", authority.Node.KeyFile);
         await ServerContent.AssertReplicatedAsync(master.Port, redis.Port);
     }
 
-    [RequiresProgram(Peer.Redis88Server)]
+    [RequiresProgram(ReferenceServer.Redis88Server)]
     public async Task A_library_for_Valkey_does_not_go_to_Redis()
     {
         await using var master = await InProcessNode.StartAsync();
         using var client = new RawConnection(master.Port);
-        using var redis = new RealRedis(Peer.Redis88, "--replicaof", "127.0.0.1", $"{master.Port}");
+        using var redis = new RealRedis(ReferenceServer.Redis88, "--replicaof", "127.0.0.1", $"{master.Port}");
         Assert.Equal(1, client.Ask("WAIT", "1", "15000").Integer);
 
         client.Ask("FUNCTION", "LOAD", "#!lua name=lib\nserver.register_function('f', function() end)");
@@ -157,12 +157,12 @@ public sealed class DialectTests
         Assert.False(redis.HasEnded);
     }
 
-    [RequiresProgram(Peer.Redis88Server, Peer.ValkeyServer)]
+    [RequiresProgram(ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
     public async Task Restored_keys_reach_a_Valkey_replica()
     {
         await using var master = await InProcessNode.StartAsync();
-        using var valkey = new RealRedis(Peer.Valkey, "--replicaof", "127.0.0.1", $"{master.Port}");
-        using var redis = new RealRedis(Peer.Redis88);
+        using var valkey = new RealRedis(ReferenceServer.Valkey, "--replicaof", "127.0.0.1", $"{master.Port}");
+        using var redis = new RealRedis(ReferenceServer.Redis88);
         using var source = redis.Connect();
         using var client = new RawConnection(master.Port);
         Assert.Equal(1, client.Ask("WAIT", "1", "15000").Integer);
@@ -176,13 +176,13 @@ public sealed class DialectTests
         Assert.Equal("1", await master.InfoAsync("stats", "sync_full"));
     }
 
-    [RequiresProgramTheory(Peer.Redis88Server, Peer.ValkeyServer)]
-    [InlineData(Peer.Redis88Server)]
-    [InlineData(Peer.ValkeyServer)]
+    [RequiresProgramTheory(ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
+    [InlineData(ReferenceServer.Redis88Server)]
+    [InlineData(ReferenceServer.ValkeyServer)]
     public async Task A_hash_migrates_with_the_expiries_of_its_fields(string server)
     {
         await using var ours = await InProcessNode.StartAsync();
-        using var target = new RealRedis(Peer.Of(server));
+        using var target = new RealRedis(ReferenceServer.Of(server));
         using var client = new RawConnection(ours.Port);
         Fill(client);
         var expected = ServerContent.Read(ours.Port);
@@ -191,10 +191,10 @@ public sealed class DialectTests
         Assert.Equal(0, client.Ask("DBSIZE").Integer);
     }
 
-    [RequiresProgram(Peer.Redis88Server)]
+    [RequiresProgram(ReferenceServer.Redis88Server)]
     public async Task A_replica_that_meets_an_unsupported_type_keeps_its_data_until_it_is_told_to_try_again()
     {
-        using var master = new RealRedis(Peer.Redis88);
+        using var master = new RealRedis(ReferenceServer.Redis88);
         using var client = master.Connect();
         Assert.False(client.Ask("ARSET", "unknown", "0", "x").IsError);
         using var replica = await DataNode.StartAsync();

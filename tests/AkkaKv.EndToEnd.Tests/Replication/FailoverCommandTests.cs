@@ -32,7 +32,7 @@ public sealed class FailoverCommandTests
     public async Task We_give_our_role_to_a_redis()
     {
         await using var master = await InProcessNode.StartAsync();
-        using var replica = await RedisPeer.StartAsync();
+        using var replica = await RedisReplicationServer.StartAsync();
         await replica.FollowAsync(master.Port);
         await ExchangeAsync(master, replica);
     }
@@ -40,7 +40,7 @@ public sealed class FailoverCommandTests
     [RequiresProgram("redis-server")]
     public async Task A_redis_gives_its_role_to_us()
     {
-        using var master = await RedisPeer.StartAsync();
+        using var master = await RedisReplicationServer.StartAsync();
         await using var replica = await InProcessNode.StartAsync();
         await replica.FollowAsync(master.Port);
         await ExchangeAsync(master, replica);
@@ -68,7 +68,7 @@ public sealed class FailoverCommandTests
     public async Task Writes_wait_for_a_frozen_replica_until_the_failover_is_given_up()
     {
         await using var master = await InProcessNode.StartAsync();
-        using var replica = await RedisPeer.StartAsync();
+        using var replica = await RedisReplicationServer.StartAsync();
         await replica.FollowAsync(master.Port);
         replica.Signal("STOP");
         Assert.Equal("OK", await master.CallAsync("SET", "a", "1"));
@@ -99,7 +99,7 @@ public sealed class FailoverCommandTests
     public async Task With_FORCE_a_frozen_target_takes_over_with_its_data_and_an_earlier_ABORT_restores_the_master()
     {
         await using var master = await InProcessNode.StartAsync();
-        using var replica = await RedisPeer.StartAsync();
+        using var replica = await RedisReplicationServer.StartAsync();
         await replica.FollowAsync(master.Port);
         await master.WriteAsync(1, 200);
         await AssertSameAsync(master, replica);

@@ -34,7 +34,7 @@ public sealed class FullSyncTests
     {
         await using var master = await InProcessNode.StartAsync();
         await FillAsync(master);
-        using var redis = await RedisPeer.StartAsync();
+        using var redis = await RedisReplicationServer.StartAsync();
         using var stop = new CancellationTokenSource();
         var changing = ChangeUntilAsync(master, 2, stop.Token);
         await redis.FollowAsync(master.Port);

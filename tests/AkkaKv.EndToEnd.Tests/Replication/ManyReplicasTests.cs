@@ -16,7 +16,7 @@ public sealed class ManyReplicasTests
         await using var one = await InProcessNode.StartAsync();
         await using var two = await InProcessNode.StartAsync();
         await using var three = await InProcessNode.StartAsync();
-        using var redis = await RedisPeer.StartAsync();
+        using var redis = await RedisReplicationServer.StartAsync();
         IServer[] fleet = [one, two, three, redis];
         var writing = master.WriteAsync(2, 3000);
         await Task.WhenAll(fleet.Select(replica => replica.FollowAsync(master.Port)));
@@ -72,7 +72,7 @@ public sealed class ManyReplicasTests
     {
         await using var master = await InProcessNode.StartAsync("akkakv.replication.backlog-size=1mb");
         Assert.Equal("OK", await master.CallAsync("CONFIG", "SET", "client-output-buffer-limit", "replica 8mb 0 0"));
-        using var still = await RedisPeer.StartAsync();
+        using var still = await RedisReplicationServer.StartAsync();
         await using var healthy = await InProcessNode.StartAsync();
         await still.FollowAsync(master.Port);
         await healthy.FollowAsync(master.Port);

@@ -15,9 +15,9 @@ public sealed class MixedLoadTests
     [MemberData(nameof(Seeds))]
     public async Task From_redis_through_ours_and_redis_to_ours(int seed)
     {
-        using var first = await RedisPeer.StartAsync("--enable-debug-command", "yes");
+        using var first = await RedisReplicationServer.StartAsync("--enable-debug-command", "yes");
         await using var second = await InProcessNode.StartAsync();
-        using var third = await RedisPeer.StartAsync("--enable-debug-command", "yes");
+        using var third = await RedisReplicationServer.StartAsync("--enable-debug-command", "yes");
         await using var fourth = await InProcessNode.StartAsync();
         await RunAsync(seed, first, second, third, fourth);
     }
@@ -27,9 +27,9 @@ public sealed class MixedLoadTests
     public async Task From_ours_through_redis_and_ours_to_redis(int seed)
     {
         await using var first = await InProcessNode.StartAsync();
-        using var second = await RedisPeer.StartAsync("--enable-debug-command", "yes");
+        using var second = await RedisReplicationServer.StartAsync("--enable-debug-command", "yes");
         await using var third = await InProcessNode.StartAsync();
-        using var fourth = await RedisPeer.StartAsync("--enable-debug-command", "yes");
+        using var fourth = await RedisReplicationServer.StartAsync("--enable-debug-command", "yes");
         await RunAsync(seed, first, second, third, fourth);
     }
 
@@ -38,7 +38,7 @@ public sealed class MixedLoadTests
     {
         await using var master = await InProcessNode.StartAsync();
         await using var promoted = await InProcessNode.StartAsync();
-        using var behind = await RedisPeer.StartAsync("--enable-debug-command", "yes");
+        using var behind = await RedisReplicationServer.StartAsync("--enable-debug-command", "yes");
         await promoted.FollowAsync(master.Port);
         await behind.FollowAsync(promoted.Port);
         using var stop = new CancellationTokenSource();

@@ -15,38 +15,38 @@ public sealed class PeerDataTests
     /// <summary>Some other seeds meet the faults of Redis and Valkey that docs/redis-8.md lists under "As their replica".</summary>
     private static int Seed => DifferentialTest.Setting("PEER_DATA_SEED", 1);
 
-    [RequiresProgramTheory(Peer.Redis88Server, Peer.ValkeyServer)]
-    [InlineData(Peer.Redis88Server)]
-    [InlineData(Peer.ValkeyServer)]
+    [RequiresProgramTheory(ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
+    [InlineData(ReferenceServer.Redis88Server)]
+    [InlineData(ReferenceServer.ValkeyServer)]
     public async Task We_end_with_the_data_of_our_master(string server)
     {
-        using var master = new RealRedis(Peer.Of(server));
+        using var master = new RealRedis(ReferenceServer.Of(server));
         await using var ours = await InProcessNode.StartAsync();
         await ReplicateUnderLoadAsync(master.Peer, master.Port, ours.Port);
         Assert.Equal("0", await ours.InfoAsync("stats", "unexpected_error_replies"));
     }
 
-    [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
-    [InlineData(Peer.Redis70Server)]
-    [InlineData(Peer.Redis88Server)]
-    [InlineData(Peer.ValkeyServer)]
+    [RequiresProgramTheory(ReferenceServer.Redis70Server, ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
+    [InlineData(ReferenceServer.Redis70Server)]
+    [InlineData(ReferenceServer.Redis88Server)]
+    [InlineData(ReferenceServer.ValkeyServer)]
     public async Task Our_replica_ends_with_our_data(string server)
     {
         await using var ours = await InProcessNode.StartAsync();
-        using var replica = new RealRedis(Peer.Of(server));
+        using var replica = new RealRedis(ReferenceServer.Of(server));
         await ReplicateUnderLoadAsync(replica.Peer, ours.Port, replica.Port);
         Assert.Equal("1", await ours.InfoAsync("stats", "sync_full"));
     }
 
-    [RequiresProgramTheory(Peer.Redis88Server, Peer.ValkeyServer)]
-    [InlineData(Peer.Redis88Server, "yes")]
-    [InlineData(Peer.Redis88Server, "no")]
-    [InlineData(Peer.ValkeyServer, "yes")]
-    [InlineData(Peer.ValkeyServer, "no")]
+    [RequiresProgramTheory(ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
+    [InlineData(ReferenceServer.Redis88Server, "yes")]
+    [InlineData(ReferenceServer.Redis88Server, "no")]
+    [InlineData(ReferenceServer.ValkeyServer, "yes")]
+    [InlineData(ReferenceServer.ValkeyServer, "no")]
     public async Task We_load_their_files(string server, string preamble)
     {
         using var theirs = new TestDirectory();
-        using var peer = new RealRedis(Peer.Of(server), "--dir", theirs.FullName, "--appendonly", "yes", "--aof-use-rdb-preamble", preamble);
+        using var peer = new RealRedis(ReferenceServer.Of(server), "--dir", theirs.FullName, "--appendonly", "yes", "--aof-use-rdb-preamble", preamble);
         var load = new RandomLoad(peer.Peer, Seed);
         await load.RoundAsync(peer.Port);
         await RewriteAsync(peer.Port);
@@ -70,19 +70,19 @@ public sealed class PeerDataTests
         }
     }
 
-    [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
-    [InlineData(Peer.Redis70Server, Dialect.Redis70)]
-    [InlineData(Peer.Redis88Server, Dialect.Redis88)]
-    [InlineData(Peer.ValkeyServer, Dialect.Valkey9)]
+    [RequiresProgramTheory(ReferenceServer.Redis70Server, ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
+    [InlineData(ReferenceServer.Redis70Server, Dialect.Redis70)]
+    [InlineData(ReferenceServer.Redis88Server, Dialect.Redis88)]
+    [InlineData(ReferenceServer.ValkeyServer, Dialect.Valkey9)]
     public async Task They_load_our_files(string server, Dialect dialect)
     {
-        var peer = Peer.Of(server);
+        var peer = ReferenceServer.Of(server);
         await using var ours = await InProcessNode.StartAsync(AppendOnly);
         var load = new RandomLoad(peer, Seed);
         await load.RoundAsync(ours.Port);
 
         // Valkey can load AkkaKv's incremental AOF files, but not a base file with expiring hash fields.
-        if (peer != Peer.Valkey)
+        if (peer != ReferenceServer.Valkey)
         {
             await RewriteAsync(ours.Port);
         }
@@ -98,7 +98,7 @@ public sealed class PeerDataTests
         await AssertLoadsAsync("yes", target => CopyAof(folder, target));
         await AssertLoadsAsync("yes", target => Assert.Null(conversion.Convert(rdb, Path.Combine(target, AofDirectory), dialect, "appendonly.aof")));
         await AssertLoadsAsync("no", target => Assert.Null(conversion.Convert(rdb, Path.Combine(target, "dump.rdb"), dialect, appendFileName: null)));
-        if (peer != Peer.Valkey)
+        if (peer != ReferenceServer.Valkey)
         {
             await AssertLoadsAsync("no", target => CopyRdb(folder, target));
         }
@@ -114,7 +114,7 @@ public sealed class PeerDataTests
     }
 
     /// <summary>Sends one round of random writes before the replica attaches, one while it attaches, and one afterwards.</summary>
-    private static async Task ReplicateUnderLoadAsync(Peer peer, int master, int replica)
+    private static async Task ReplicateUnderLoadAsync(ReferenceServer peer, int master, int replica)
     {
         var load = new RandomLoad(peer, Seed);
         await load.RoundAsync(master);

@@ -18,22 +18,22 @@ internal sealed class RandomLoad
 
     /// <param name="peer">The kind of server; only commands that it supports are drawn.</param>
     /// <param name="seed">The seed of the random generator.</param>
-    public RandomLoad(Peer peer, int seed)
+    public RandomLoad(ReferenceServer peer, int seed)
     {
         Generator[][] families =
         [
             [.. StringGenerators.All, .. BitmapGenerators.All, .. KeyGenerators.All],
-            peer == Peer.Redis70 ? HashGenerators.All : [.. HashGenerators.All, .. ExpiringFields],
+            peer == ReferenceServer.Redis70 ? HashGenerators.All : [.. HashGenerators.All, .. ExpiringFields],
             ListGenerators.All,
             SetGenerators.All,
             SortedSetGenerators.All,
             StreamGenerators.All,
             GeoGenerators.All,
         ];
-        if (peer != Peer.Redis70)
+        if (peer != ReferenceServer.Redis70)
         {
             families = [.. families, NewerStringGenerators.All, [.. HashGenerators.All, .. FieldExpiryGenerators.All, .. FieldExpiryGenerators.All]];
-            families = peer == Peer.Valkey
+            families = peer == ReferenceServer.Valkey
                 ? [.. families, [.. GeoGenerators.All, .. GeoGenerators.Valkey]]
                 : [
                     .. families,

@@ -9,7 +9,7 @@ public sealed class RedisInteropTests
     [RequiresProgram("redis-server")]
     public async Task We_follow_a_redis_through_a_full_resynchronisation_and_its_stream()
     {
-        using var redis = await RedisPeer.StartAsync();
+        using var redis = await RedisReplicationServer.StartAsync();
         await using var ours = await InProcessNode.StartAsync();
         await redis.WriteAsync(1, 2000);
         await ours.CallAsync("SET", "own", "is replaced");
@@ -26,7 +26,7 @@ public sealed class RedisInteropTests
     public async Task A_redis_follows_us_through_a_full_resynchronisation_and_our_stream()
     {
         await using var ours = await InProcessNode.StartAsync();
-        using var redis = await RedisPeer.StartAsync();
+        using var redis = await RedisReplicationServer.StartAsync();
         await ours.WriteAsync(1, 2000);
         await redis.FollowAsync(ours.Port);
         await AssertSameAsync(ours, redis);
@@ -40,7 +40,7 @@ public sealed class RedisInteropTests
     public async Task A_redis_that_loses_its_link_to_us_continues_where_it_stopped()
     {
         await using var ours = await InProcessNode.StartAsync();
-        using var redis = await RedisPeer.StartAsync();
+        using var redis = await RedisReplicationServer.StartAsync();
         using var link = new CuttableLink(ours.Port);
         await redis.FollowAsync(link.Port);
         for (var round = 0; round < 5; round++)
@@ -58,7 +58,7 @@ public sealed class RedisInteropTests
     [RequiresProgram("redis-server")]
     public async Task We_continue_where_we_stopped_when_the_link_to_a_redis_is_cut()
     {
-        using var redis = await RedisPeer.StartAsync();
+        using var redis = await RedisReplicationServer.StartAsync();
         await using var ours = await InProcessNode.StartAsync();
         using var link = new CuttableLink(redis.Port);
         await ours.FollowAsync(link.Port);
@@ -77,9 +77,9 @@ public sealed class RedisInteropTests
     [RequiresProgram("redis-server")]
     public async Task A_chain_of_redis_and_ours_has_one_history()
     {
-        using var first = await RedisPeer.StartAsync();
+        using var first = await RedisReplicationServer.StartAsync();
         await using var second = await InProcessNode.StartAsync();
-        using var third = await RedisPeer.StartAsync();
+        using var third = await RedisReplicationServer.StartAsync();
         await using var fourth = await InProcessNode.StartAsync();
         await first.WriteAsync(1, 500);
         await second.FollowAsync(first.Port);
@@ -94,8 +94,8 @@ public sealed class RedisInteropTests
     [RequiresProgram("redis-server")]
     public async Task When_we_are_promoted_redis_replicas_and_the_old_master_continue_with_us()
     {
-        using var master = await RedisPeer.StartAsync();
-        using var sibling = await RedisPeer.StartAsync();
+        using var master = await RedisReplicationServer.StartAsync();
+        using var sibling = await RedisReplicationServer.StartAsync();
         await using var ours = await InProcessNode.StartAsync();
         await ours.FollowAsync(master.Port);
         await sibling.FollowAsync(master.Port);
@@ -117,8 +117,8 @@ public sealed class RedisInteropTests
     [RequiresProgram("redis-server")]
     public async Task We_continue_with_a_redis_that_was_promoted()
     {
-        using var master = await RedisPeer.StartAsync();
-        using var sibling = await RedisPeer.StartAsync();
+        using var master = await RedisReplicationServer.StartAsync();
+        using var sibling = await RedisReplicationServer.StartAsync();
         await using var ours = await InProcessNode.StartAsync();
         await ours.FollowAsync(master.Port);
         await sibling.FollowAsync(master.Port);
@@ -137,7 +137,7 @@ public sealed class RedisInteropTests
     [RequiresProgram("redis-server")]
     public async Task A_password_of_the_master_is_used_and_a_wrong_one_leaves_the_link_down()
     {
-        using var redis = await RedisPeer.StartAsync("--requirepass", "secret");
+        using var redis = await RedisReplicationServer.StartAsync("--requirepass", "secret");
         await using var ours = await InProcessNode.StartAsync("akkakv.replication.master-password=secret");
         await using var wrong = await InProcessNode.StartAsync("akkakv.replication.master-password=other");
         Assert.Equal("OK", await wrong.CallAsync("REPLICAOF", "127.0.0.1", $"{redis.Port}"));
@@ -150,8 +150,8 @@ public sealed class RedisInteropTests
     [RequiresProgram("redis-server")]
     public async Task INFO_and_ROLE_show_what_redis_shows_on_both_sides()
     {
-        using var redisMaster = await RedisPeer.StartAsync();
-        using var redisReplica = await RedisPeer.StartAsync();
+        using var redisMaster = await RedisReplicationServer.StartAsync();
+        using var redisReplica = await RedisReplicationServer.StartAsync();
         await using var ourMaster = await InProcessNode.StartAsync();
         await using var ourReplica = await InProcessNode.StartAsync();
         await redisReplica.FollowAsync(redisMaster.Port);

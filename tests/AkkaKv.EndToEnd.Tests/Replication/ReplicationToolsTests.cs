@@ -31,7 +31,7 @@ public sealed class ReplicationToolsTests
         Assert.True(code == 0, output);
         (code, output) = await TestProcess.RunAsync("redis-check-rdb", file);
         Assert.True(code == 0, output);
-        using var redis = await RedisPeer.StartAsync("--dir", folder.FullName, "--dbfilename", "functions.rdb");
+        using var redis = await RedisReplicationServer.StartAsync("--dir", folder.FullName, "--dbfilename", "functions.rdb");
         Assert.Equal("0", await redis.CallAsync("DBSIZE"));
         Assert.Equal("42", await redis.CallAsync("FCALL_RO", "answer", "0"));
     }

@@ -15,7 +15,7 @@ public sealed class ReturningMasterTests
     [RequiresProgram("redis-server")]
     public async Task It_resynchronises_partially_from_a_Redis_master()
     {
-        using var successor = await RedisPeer.StartAsync("--enable-debug-command", "yes", "--repl-backlog-size", "16mb");
+        using var successor = await RedisReplicationServer.StartAsync("--enable-debug-command", "yes", "--repl-backlog-size", "16mb");
         await ReturnAsync(successor);
     }
 

@@ -13,7 +13,7 @@ public sealed class SettingsTests
     [RequiresProgram("redis-server")]
     public async Task The_same_parameters_have_the_same_values_under_old_and_new_names()
     {
-        using var redis = await RedisPeer.StartAsync();
+        using var redis = await RedisReplicationServer.StartAsync();
         await using var ours = await InProcessNode.StartAsync();
         foreach (var pattern in (string[])["repl*", "slave*", "min-*", "master*"])
         {
@@ -34,7 +34,7 @@ public sealed class SettingsTests
     [RequiresProgram("redis-server")]
     public async Task CONFIG_SET_answers_as_redis_does()
     {
-        using var redis = await RedisPeer.StartAsync();
+        using var redis = await RedisReplicationServer.StartAsync();
         await using var ours = await InProcessNode.StartAsync();
         string[][] settings =
         [
@@ -66,7 +66,7 @@ public sealed class SettingsTests
     [RequiresProgram("redis-server")]
     public async Task INFO_has_the_same_fields_in_every_state()
     {
-        using var redis = await RedisPeer.StartAsync();
+        using var redis = await RedisReplicationServer.StartAsync();
         await using var ours = await InProcessNode.StartAsync();
         await AssertSameFieldsAsync(redis, ours);
 

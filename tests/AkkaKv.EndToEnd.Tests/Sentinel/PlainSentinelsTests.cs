@@ -9,7 +9,7 @@ public sealed class PlainSentinelsTests
     public async Task Three_of_ours_that_know_only_the_master_find_each_other_replace_it_and_remember_their_peers()
     {
         using var servers = await WatchedServers.StartAsync(areOurs: true);
-        using var sentinels = new PlainSentinels(servers.MasterPort, ours: 3, redis: 0);
+        using var sentinels = new StandaloneSentinelProcesses(servers.MasterPort, ours: 3, redis: 0);
         await sentinels.MetAsync(replicas: 2);
         await RespConnection.SetOnReplicasAsync(servers.MasterPort, "k", "v", replicas: 2);
 
@@ -41,7 +41,7 @@ public sealed class PlainSentinelsTests
         using var master = await WatchedServers.StartAsync(areOurs: true, count: 1);
         var (id, second, third) = (new string('a', 40), new string('b', 40), new string('c', 40));
         var away = FreePorts.Block(3);
-        using var sentinels = new PlainSentinels(
+        using var sentinels = new StandaloneSentinelProcesses(
             master.MasterPort, ours: 1, redis: 0, $"id={id}", "current-epoch=7", "masters.mymaster.config-epoch=6", "masters.mymaster.leader-epoch=7",
             $"masters.mymaster.known-sentinels={second} 127.0.0.1 {away},{third} 127.0.0.1 {away + 1}",
             $"masters.mymaster.known-replicas=127.0.0.1 {away + 2}");
@@ -64,7 +64,7 @@ public sealed class PlainSentinelsTests
     public async Task Ours_and_redis_sentinels_find_each_other_and_each_kind_can_lead(int ours, int redis)
     {
         using var servers = await WatchedServers.StartAsync(areOurs: true);
-        using var sentinels = new PlainSentinels(servers.MasterPort, ours, redis);
+        using var sentinels = new StandaloneSentinelProcesses(servers.MasterPort, ours, redis);
         await sentinels.MetAsync(replicas: 2);
 
         var master = servers.MasterPort;

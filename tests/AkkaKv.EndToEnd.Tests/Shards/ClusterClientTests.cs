@@ -106,14 +106,14 @@ public sealed class ClusterClientTests(SharedShards shared)
     [InlineData("node-redis")]
     public async Task Node_libraries_count_on_while_masters_change(string library)
     {
-        using TestProcess client = NodeScripts.Start("cluster.mjs", [library, .. shared.SeedPorts.Cast<object>()]);
+        using TestProcess client = NodeJsScripts.Start("cluster.mjs", [library, .. shared.SeedPorts.Cast<object>()]);
         await CountThroughFailoversAsync(client);
     }
 
     [RequiresPython("redis.cluster")]
     public async Task Redis_py_counts_on_while_masters_change()
     {
-        string script = Path.Combine(NodeScripts.ScriptFolder!, "..", "clients-at-work", "cluster.py");
+        string script = Path.Combine(NodeJsScripts.ScriptFolder!, "..", "clients-at-work", "cluster.py");
         using TestProcess client = TestProcess.Start(RequiresPythonAttribute.Program, [script, .. shared.SeedPorts.Select(port => $"{port}")]);
         await CountThroughFailoversAsync(client);
     }

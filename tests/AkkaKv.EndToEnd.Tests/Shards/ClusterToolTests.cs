@@ -23,11 +23,11 @@ public sealed class ClusterToolTests : IDisposable
         _directory.Dispose();
     }
 
-    [RequiresProgram(Peer.Redis88Cli)]
-    public Task Redis_cli_creates_checks_reshards_and_rebalances() => ManageAsync(Peer.Redis88Cli);
+    [RequiresProgram(ReferenceServer.Redis88Cli)]
+    public Task Redis_cli_creates_checks_reshards_and_rebalances() => ManageAsync(ReferenceServer.Redis88Cli);
 
-    [RequiresProgram(Peer.ValkeyCli)]
-    public Task Valkey_cli_does_the_same_with_atomic_migration() => ManageAsync(Peer.ValkeyCli, "--cluster-use-atomic-slot-migration");
+    [RequiresProgram(ReferenceServer.ValkeyCli)]
+    public Task Valkey_cli_does_the_same_with_atomic_migration() => ManageAsync(ReferenceServer.ValkeyCli, "--cluster-use-atomic-slot-migration");
 
     private static string At(int port) => $"127.0.0.1:{port}";
 

@@ -10,27 +10,27 @@ namespace AkkaKv.EndToEnd.Tests.Shards;
 public sealed class RouterOfShardsTests(SharedShards shared)
 {
     [NodeFact]
-    public Task Ioredis_works() => NodeScripts.RunAsync("ioredis.mjs", shared.Cluster.RouterPort, "ioredis");
+    public Task Ioredis_works() => NodeJsScripts.RunAsync("ioredis.mjs", shared.Cluster.RouterPort, "ioredis");
 
     [NodeTheory]
     [InlineData(2)]
     [InlineData(3)]
-    public Task Node_redis_works(int resp) => NodeScripts.RunAsync("node-redis.mjs", shared.Cluster.RouterPort, $"node-redis-{resp}", resp);
+    public Task Node_redis_works(int resp) => NodeJsScripts.RunAsync("node-redis.mjs", shared.Cluster.RouterPort, $"node-redis-{resp}", resp);
 
     [NodeFact]
     public Task The_client_side_cache_of_node_redis_hears_of_changes_in_every_shard() =>
-        NodeScripts.RunAsync("node-redis-cache.mjs", shared.Cluster.RouterPort, "cached");
+        NodeJsScripts.RunAsync("node-redis-cache.mjs", shared.Cluster.RouterPort, "cached");
 
     [NodeFact]
     public Task Commands_that_ioredis_defines_run_in_pipelines_and_transactions_of_every_shard() =>
-        NodeScripts.RunAsync("ioredis-scripts.mjs", shared.Cluster.RouterPort, "defined");
+        NodeJsScripts.RunAsync("ioredis-scripts.mjs", shared.Cluster.RouterPort, "defined");
 
     [NodeFact]
     public Task The_sharded_adapter_of_socket_io_reaches_the_sockets_of_all_servers() =>
-        NodeScripts.RunAsync("socket-io.mjs", shared.Cluster.RouterPort, "sockets");
+        NodeJsScripts.RunAsync("socket-io.mjs", shared.Cluster.RouterPort, "sockets");
 
     [NodeFact]
-    public Task BullMQ_works() => NodeScripts.RunAsync("bullmq.mjs", shared.Cluster.RouterPort, "{bull}");
+    public Task BullMQ_works() => NodeJsScripts.RunAsync("bullmq.mjs", shared.Cluster.RouterPort, "{bull}");
 
     [Fact]
     public Task The_distributed_cache_of_ASP_NET_Core_works() => DistributedCacheTests.UseAsync(shared.Cluster.RouterPort);

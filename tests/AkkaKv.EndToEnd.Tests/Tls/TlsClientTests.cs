@@ -36,5 +36,5 @@ public sealed class TlsClientTests(TlsNode node) : IClassFixture<TlsNode>
 
     [NodeFact]
     public Task Ioredis_works_over_TLS() =>
-        NodeScripts.RunAsync("ioredis-tls.mjs", node.Port, node.Authority.CaFile, node.Authority.Node.CertFile, node.Authority.Node.KeyFile);
+        NodeJsScripts.RunAsync("ioredis-tls.mjs", node.Port, node.Authority.CaFile, node.Authority.Node.CertFile, node.Authority.Node.KeyFile);
 }

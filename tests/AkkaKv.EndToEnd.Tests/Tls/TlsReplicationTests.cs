@@ -114,7 +114,7 @@ public sealed class TlsReplicationTests : IDisposable
     private Task<InProcessNode> OursAsync(int tlsPort, params string[] sets) =>
         InProcessNode.StartAsync(_authority.Settings(tlsPort, ["akkakv.replication.tls=on", .. sets]));
 
-    private Task<RedisPeer> RedisAsync(int tlsPort) => RedisPeer.StartAsync(
+    private Task<RedisReplicationServer> RedisAsync(int tlsPort) => RedisReplicationServer.StartAsync(
         "--tls-port", $"{tlsPort}", "--tls-replication", "yes", "--tls-ca-cert-file", _authority.CaFile,
         "--tls-cert-file", _authority.Node.CertFile, "--tls-key-file", _authority.Node.KeyFile);
 }

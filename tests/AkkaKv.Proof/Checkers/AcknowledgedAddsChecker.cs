@@ -6,7 +6,7 @@ namespace AkkaKv.Proof.Checkers;
 /// <param name="Acknowledged">How many additions were acknowledged.</param>
 /// <param name="LostAsAllowed">How many acknowledged additions are missing but excused, because they were acknowledged during a failover.</param>
 /// <param name="Violations">The violations that the check of additions found.</param>
-public sealed record AddsCheckResult(int Acknowledged, int LostAsAllowed, IReadOnlyList<Violation> Violations);
+public sealed record AcknowledgedAddsCheckResult(int Acknowledged, int LostAsAllowed, IReadOnlyList<Violation> Violations);
 
 /// <summary>
 /// Accounts for every element: an acknowledged one is present unless its loss is allowed, a refused one is absent, none appears twice, and none appears without
@@ -21,7 +21,7 @@ public static class AcknowledgedAddsChecker
     /// <param name="history">The operations on the key; all but additions are ignored.</param>
     /// <param name="content">What the key holds at the end.</param>
     /// <param name="allowed">The failover windows in which acknowledged writes may be lost; empty if never, as with WAIT for all replicas.</param>
-    public static AddsCheckResult Account(
+    public static AcknowledgedAddsCheckResult Account(
         string key, IEnumerable<Operation> history, IReadOnlyCollection<string> content, IReadOnlyList<FailoverWindow> allowed)
     {
         var violations = new List<Violation>();
@@ -69,6 +69,6 @@ public static class AcknowledgedAddsChecker
             violations.Add(new Violation(Check, key, $"{element} is there and was never added"));
         }
 
-        return new AddsCheckResult(acknowledged, lost, violations);
+        return new AcknowledgedAddsCheckResult(acknowledged, lost, violations);
     }
 }

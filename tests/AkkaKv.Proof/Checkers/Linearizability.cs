@@ -36,13 +36,13 @@ public static class Linearizability
             if (stretch.Any(operation => operation.Outcome == OperationOutcome.Acknowledged))
             {
                 stretches++;
-                switch (LinearizableOrder.Search(stretch, i == 0 ? RegisterState.Absent : RegisterState.Unseen, stepsMax))
+                switch (LinearizationSearch.Search(stretch, i == 0 ? RegisterState.Absent : RegisterState.Unseen, stepsMax))
                 {
-                    case OrderSearchOutcome.Impossible:
+                    case LinearizationSearchOutcome.Impossible:
                         violations.Add(new Violation("linearizability", key,
                             $"no order explains the {stretch.Length} operations from {stretch.Min(one => one.InvokedUs) / 1000} ms on"));
                         break;
-                    case OrderSearchOutcome.Undecided:
+                    case LinearizationSearchOutcome.Undecided:
                         undecided++;
                         break;
                 }

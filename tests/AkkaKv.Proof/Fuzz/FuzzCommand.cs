@@ -61,7 +61,7 @@ internal static class FuzzCommand
         command.SetAction(parsed =>
         {
             // Attach the branch map before any instrumented code runs.
-            BranchMap? map = BranchMap.Attach();
+            BranchCoverageMap? map = BranchCoverageMap.Attach();
             using var announced = new CurrentFuzzInputFile(parsed.GetValue(current)!);
             using IFuzzTarget one = FuzzTargets.Make(parsed.GetValue(target)!);
             var clock = Stopwatch.StartNew();

@@ -24,7 +24,7 @@ internal static class FuzzLoop
     /// <param name="map">The branch coverage, by which inputs that reach new branches are kept for further mutation; null to fuzz without coverage.</param>
     /// <param name="announce">Gets each input before it is run, so that it is known if the process dies.</param>
     public static (long Count, FuzzFinding? Finding) Run(
-        IFuzzTarget target, FuzzInputs inputs, Func<long, bool> isOver, BranchMap? map = null, Action<byte[]>? announce = null)
+        IFuzzTarget target, FuzzInputs inputs, Func<long, bool> isOver, BranchCoverageMap? map = null, Action<byte[]>? announce = null)
     {
         for (long count = 0; ; count++)
         {

@@ -14,7 +14,7 @@ internal sealed record SoakResult(
     int Failovers,
     IReadOnlyList<FailoverWindow> Replaced,
     IReadOnlyList<WriteGap> Gaps,
-    IReadOnlyList<ProcessGrowth> Growth,
+    IReadOnlyList<ProcessResourceGrowth> Growth,
     HistoryCheckResult? Examination,
     IReadOnlyList<Violation> Violations,
     IReadOnlyList<(long AtUs, string Text)> Timeline)

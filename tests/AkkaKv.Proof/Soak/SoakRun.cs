@@ -43,9 +43,9 @@ internal static class SoakRun
         var clock = new RunClock();
         var timeline = new Timeline(clock, output);
         var history = new History(clock);
-        using var topology = new ProofTopology(options, directory);
+        using var topology = new SoakTestCluster(options, directory);
         var watch = new TopologyWatch(topology, clock, timeline);
-        var events = new EventWatch(topology, clock, timeline, Path.Combine(directory, "events.log"));
+        var events = new SentinelEventRecorder(topology, clock, timeline, Path.Combine(directory, "events.log"));
         var resources = new ResourceWatch(topology, clock);
         using var standstills = new MachineStallWatch(clock);
         var random = new Random(options.Seed);
@@ -82,7 +82,7 @@ internal static class SoakRun
 
         violations.AddRange(SessionGuarantees.All.Where(promise => !history.Kept.ContainsKey(promise))
             .Select(promise => new Violation("every promise is tried", "", $"never: {promise}")));
-        IReadOnlyList<ProcessGrowth> growth = ResourceGrowthCheck.Of(resources.Samples);
+        IReadOnlyList<ProcessResourceGrowth> growth = ResourceGrowthCheck.Of(resources.Samples);
         violations.AddRange(ResourceGrowthCheck.Violations(growth));
         return new SoakResult(
             TimeSpan.FromMicroseconds(endUs), history.Operations(), history.Errors, history.Kept, faults.Count, events.Switches, watch.Disturbances(), gaps,
@@ -106,7 +106,7 @@ internal static class SoakRun
     }
 
     private static async Task<HistoryCheckResult?> ExamineAsync(
-        ProofTopology topology, TopologyWatch watch, History history, bool isAsynchronous, List<Violation> violations)
+        SoakTestCluster topology, TopologyWatch watch, History history, bool isAsynchronous, List<Violation> violations)
     {
         // After two stable samples since the last write, every node has all data.
         for (int i = 0; i < 2; i++)

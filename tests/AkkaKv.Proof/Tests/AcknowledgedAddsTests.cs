@@ -17,7 +17,7 @@ public sealed class AcknowledgedAddsTests
     [Fact]
     public void A_loss_while_the_master_was_replaced_is_counted_and_allowed()
     {
-        AddsCheckResult account = Account([Add("a", 10, 11), Add("b", 50, 51)], ["b"], Replaced(5, 20));
+        AcknowledgedAddsCheckResult account = Account([Add("a", 10, 11), Add("b", 50, 51)], ["b"], Replaced(5, 20));
         Assert.Empty(account.Violations);
         Assert.Equal((2, 1), (account.Acknowledged, account.LostAsAllowed));
     }
@@ -38,6 +38,6 @@ public sealed class AcknowledgedAddsTests
     public void An_element_that_was_never_added_is_found() =>
         Assert.Contains("never added", Assert.Single(Account([], ["a"]).Violations).What);
 
-    private static AddsCheckResult Account(Operation[] history, string[] content, params FailoverWindow[] allowed) =>
+    private static AcknowledgedAddsCheckResult Account(Operation[] history, string[] content, params FailoverWindow[] allowed) =>
         AcknowledgedAddsChecker.Account(Key, history, content, allowed);
 }

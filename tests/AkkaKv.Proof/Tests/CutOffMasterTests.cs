@@ -21,7 +21,7 @@ public sealed class CutOffMasterTests
     {
         string directory = Directory.CreateTempSubdirectory("akkakv-cut-").FullName;
         var options = new SoakOptions(TimeSpan.Zero, 0, Replicas: 2, Sentinels: 3, Links: true, [], 0, 0, "", directory);
-        using (var topology = new ProofTopology(options, directory))
+        using (var topology = new SoakTestCluster(options, directory))
         {
             foreach (NodeProcess node in topology.Nodes)
             {
@@ -39,8 +39,8 @@ public sealed class CutOffMasterTests
 
             topology.Isolate(old);
             // Clients on the isolated master's side connect to it directly, not through a proxy.
-            topology.Links.InjectFault(LinkRules.Anybody, old.Name, new LinkState(IsHeld: true, 0));
-            topology.Links.InjectFault(old.Name, LinkRules.Anybody, new LinkState(IsHeld: true, 0));
+            topology.Links.InjectFault(NetworkLinkFaults.Anybody, old.Name, new LinkState(IsHeld: true, 0));
+            topology.Links.InjectFault(old.Name, NetworkLinkFaults.Anybody, new LinkState(IsHeld: true, 0));
             long cutAt = Stopwatch.GetTimestamp();
             await UntilAsync("writes at a successor", () => Task.FromResult(across.Acknowledged.Count(write => write.SentAt > cutAt) > 50));
             await UntilAsync("a refusal by the old master",

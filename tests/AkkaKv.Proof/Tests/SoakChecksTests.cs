@@ -50,7 +50,7 @@ public sealed class SoakChecksTests
     [Fact]
     public void The_topology_is_stable_only_with_one_master_and_all_replicas_caught_up()
     {
-        var log = new ObservedTermLog(nodes: 2);
+        var log = new ObservedMasterTermLog(nodes: 2);
         Assert.False(log.Add(Sample(1, (true, "id", 10), (false, "id", 10))));
         Assert.True(log.Add(Sample(2, (true, "id", 20), (false, "id", 10))));
         Assert.False(log.Add(Sample(3, (true, "id", 30), (false, "id", 19))));

@@ -26,9 +26,9 @@ public abstract class BackupTest(ITestOutputHelper output) : ScriptedTest(output
     private protected static ClusterOptions Sharded(int shards) => new() { Layout = Layout.DeclaredShards, Shards = shards, AppendFsync = null };
 
     /// <summary>A cluster's router, or else its first data node.</summary>
-    private protected static Host EntryOf(ClusterWorld cluster) => cluster.Hosts.FirstOrDefault(host => host.HasRouter) ?? cluster.Hosts[0];
+    private protected static Host EntryOf(ClusterSimulation cluster) => cluster.Hosts.FirstOrDefault(host => host.HasRouter) ?? cluster.Hosts[0];
 
-    private protected static ServerConnectionOptions AccessTo(ClusterWorld cluster) => AccessTo(EntryOf(cluster));
+    private protected static ServerConnectionOptions AccessTo(ClusterSimulation cluster) => AccessTo(EntryOf(cluster));
 
     private protected static ServerConnectionOptions AccessTo(Host host) => ToolHost.AccessTo(host);
 
@@ -55,7 +55,7 @@ public abstract class BackupTest(ITestOutputHelper output) : ScriptedTest(output
         Await($"'{text}' in a tool's log", () => Tool.Log.Exists(line => line.Contains(text, StringComparison.Ordinal)));
 
     /// <summary>Waits until the cluster is healthy, and maps each "database:key" to its digest and expiry time.</summary>
-    private protected SortedDictionary<string, string> DataOf(ClusterWorld cluster)
+    private protected SortedDictionary<string, string> DataOf(ClusterSimulation cluster)
     {
         AwaitOrder(cluster);
         return ClusterData.Read(cluster);

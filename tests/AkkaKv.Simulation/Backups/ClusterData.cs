@@ -11,14 +11,14 @@ internal static class ClusterData
     private const long PatienceMs = 60_000;
 
     /// <summary>Maps "database:key" to the value's digest and expiry time.</summary>
-    public static SortedDictionary<string, string> Read(ClusterWorld cluster) => Insist(cluster, () =>
+    public static SortedDictionary<string, string> Read(ClusterSimulation cluster) => Insist(cluster, () =>
     {
         var data = new SortedDictionary<string, string>(StringComparer.Ordinal);
         return cluster.Monitoring.Masters.ToList() is { Count: > 0 } masters && masters.TrueForAll(master => TryRead(master, data)) ? data : null;
     });
 
     /// <summary>Repeats a read until it has a result.</summary>
-    public static T Insist<T>(ClusterWorld cluster, Func<T?> read)
+    public static T Insist<T>(ClusterSimulation cluster, Func<T?> read)
         where T : class
     {
         T? result = null;

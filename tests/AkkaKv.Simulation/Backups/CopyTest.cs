@@ -14,7 +14,7 @@ public abstract class CopyTest(ITestOutputHelper output) : BackupTest(output)
 
     private CopyJob? _job;
 
-    private protected ClusterWorld Target { get; private set; } = null!;
+    private protected ClusterSimulation Target { get; private set; } = null!;
 
     /// <summary>The progress of the most recently started copy.</summary>
     private protected JobProgress Progress { get; private set; } = new();

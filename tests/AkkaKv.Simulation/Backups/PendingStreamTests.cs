@@ -19,7 +19,7 @@ public sealed class PendingStreamTests
         _stream.Receive([.. ReplicationStreamCommands.Ping, .. ReplicationStreamCommands.Ping]);
         _stream.Commit(checkpoint);
 
-        Assert.Same(checkpoint, _stream.Append(new ChainLog(archive.Resumable[0], startedAt: 0), archive));
+        Assert.Same(checkpoint, _stream.Append(new BackupChainLogState(archive.Resumable[0], startedAt: 0), archive));
 
         Assert.Equal(checkpoint.Offset, archive.Resumable[0].End.Offset);
         Assert.False(_stream.CanAppend);

@@ -49,9 +49,9 @@ public abstract class RecorderTest(ITestOutputHelper output) : BackupTest(output
         }
     };
 
-    private protected Recorder CreateRecorder(JobEventLoop loop, ServerConnectionOptions access, RecorderOptions? options = null)
+    private protected ClusterBackupRecorder CreateRecorder(JobEventLoop loop, ServerConnectionOptions access, RecorderOptions? options = null)
     {
         Archive.Loop = loop;
-        return new Recorder(loop, new ClusterFinder(loop, access), access, Archive, options ?? new(), new JobProgress());
+        return new ClusterBackupRecorder(loop, new ClusterFinder(loop, access), access, Archive, options ?? new(), new JobProgress());
     }
 }

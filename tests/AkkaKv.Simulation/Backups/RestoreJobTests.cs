@@ -133,7 +133,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
         var target = StartAnother(SingleServer with { HasPassword = true });
         Do(World, "SET a 1", "ACL SETUSER new on >secret ~a* +get (~b* +set)", "ACL SETUSER both on nopass ~source");
         Do(target, "ACL SETUSER both on nopass ~target");
-        foreach (var (cluster, name) in ((ClusterWorld, string)[])[(World, "theirs"), (target, "ours")])
+        foreach (var (cluster, name) in ((ClusterSimulation, string)[])[(World, "theirs"), (target, "ours")])
         {
             AwaitReply(name, EntryOf(cluster), "FUNCTION", "LOAD", $"#!lua name={name}\nredis.register_function('{name}', function() end)");
         }
@@ -150,7 +150,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
         Assert.Equal(Rules(World, "both"), Rules(target, "both"));
         Assert.Single(Call(EntryOf(target), "FUNCTION", "LIST").Items);
 
-        string Rules(ClusterWorld cluster, string user) => string.Join(' ', Call(EntryOf(cluster), "ACL", "GETUSER", user).Items.Skip(2));
+        string Rules(ClusterSimulation cluster, string user) => string.Join(' ', Call(EntryOf(cluster), "ACL", "GETUSER", user).Items.Skip(2));
     }
 
     [Fact]
@@ -221,15 +221,15 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
         Assert.Equal(expected, DataOf(World));
     }
 
-    private void Do(ClusterWorld cluster, params string[] lines) => Assert.All(lines, line => Assert.False(Call(EntryOf(cluster), line.Split(' ')).IsError));
+    private void Do(ClusterSimulation cluster, params string[] lines) => Assert.All(lines, line => Assert.False(Call(EntryOf(cluster), line.Split(' ')).IsError));
 
     private void Create() =>
         Run((loop, stop) => BackupJob.CreateAsync(loop, AccessTo(World), new DirectoryStore(loop, Archive), new RecorderOptions(), new JobProgress(), stop));
 
-    private ToolProcess<RestoreReport> StartRestore(ClusterWorld target, RestoreOptions options, JobProgress progress) =>
+    private ToolProcess<RestoreReport> StartRestore(ClusterSimulation target, RestoreOptions options, JobProgress progress) =>
         Tool.Start((loop, stop) => RestoreJob.FromArchiveAsync(loop, new DirectoryStore(loop, Archive), AccessTo(target), options, progress, stop));
 
-    private RestoreReport Restore(ClusterWorld target, RestoreOptions options) => AwaitEnd(StartRestore(target, options, new JobProgress()));
+    private RestoreReport Restore(ClusterSimulation target, RestoreOptions options) => AwaitEnd(StartRestore(target, options, new JobProgress()));
 
     private RestoreReport RestoreFiles(RestoreOptions options, params string[] paths) =>
         Run((loop, stop) => RestoreJob.FromFilesAsync(loop, paths, AccessTo(World), options, new JobProgress(), stop));

@@ -16,7 +16,7 @@ public sealed class StreamScannerTests
             Encode("SWAPDB", "1", "2"),
             Encode("FLUSHALL", "ASYNC"),
         ];
-        var (stream, scanner, passed) = (Encoding.ASCII.GetBytes(string.Concat(units)), new StreamScanner(0, 0), new List<int>());
+        var (stream, scanner, passed) = (Encoding.ASCII.GetBytes(string.Concat(units)), new ReplicationStreamScanner(0, 0), new List<int>());
 
         for (var end = 0; end <= stream.Length; end++)
         {
@@ -36,7 +36,7 @@ public sealed class StreamScannerTests
     [InlineData("*1\r\n$99999999999\r\n")]
     [InlineData("*1\r\n$6\r\nSELECT\r\n")]
     public void A_malformed_stream_is_refused(string stream) =>
-        Assert.Throws<InvalidDataException>(() => new StreamScanner(0, 0).Scan(Encoding.ASCII.GetBytes(stream)));
+        Assert.Throws<InvalidDataException>(() => new ReplicationStreamScanner(0, 0).Scan(Encoding.ASCII.GetBytes(stream)));
 
     private static string Encode(params string[] words) => $"*{words.Length}\r\n{string.Concat(words.Select(word => $"${word.Length}\r\n{word}\r\n"))}";
 }

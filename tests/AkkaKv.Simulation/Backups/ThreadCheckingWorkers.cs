@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Clusters;
 namespace AkkaKv.Simulation.Backups;
 
 /// <summary>Fails the simulation if a task continued on another thread. That is detected when the task posts its next step.</summary>
-internal sealed class ThreadCheckingWorkers(IWorkers workers, ClusterWorld world) : IWorkers
+internal sealed class ThreadCheckingWorkers(IWorkers workers, ClusterSimulation world) : IWorkers
 {
     private readonly int _thread = Environment.CurrentManagedThreadId;
 

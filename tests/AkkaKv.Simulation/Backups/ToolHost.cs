@@ -19,7 +19,7 @@ internal sealed class ToolHost
 
     private readonly ToolProcess?[] _processes = new ToolProcess?[ProcessesMax];
 
-    public ToolHost(ClusterWorld world, SimulationRandom random)
+    public ToolHost(ClusterSimulation world, SimulationRandom random)
     {
         (World, Random) = (world, random);
         var options = world.Options;
@@ -34,7 +34,7 @@ internal sealed class ToolHost
         Disk = new SimulatedDisk(random.Fork(), () => DateTimeOffset.FromUnixTimeMilliseconds(UnixMs));
     }
 
-    public ClusterWorld World { get; }
+    public ClusterSimulation World { get; }
 
     public SimulationRandom Random { get; }
 

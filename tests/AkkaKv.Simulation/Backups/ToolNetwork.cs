@@ -8,7 +8,7 @@ using AkkaKv.Simulation.Machines;
 namespace AkkaKv.Simulation.Backups;
 
 /// <summary>The network of a backup tool's process, which reaches every cluster in the simulation.</summary>
-internal sealed class ToolNetwork(ClusterWorld world, string address, ProcessLifetime life, IWorkers workers) : INetwork
+internal sealed class ToolNetwork(ClusterSimulation world, string address, ProcessLifetime life, IWorkers workers) : INetwork
 {
     public void Connect(ConnectRequest request, Action<ConnectResult> done) =>
         At(world.Sites.FirstOrDefault(site => site.Hosts.Any(host => host.Address == request.Host)) ?? world).Connect(request, done);
@@ -36,5 +36,5 @@ internal sealed class ToolNetwork(ClusterWorld world, string address, ProcessLif
         }
     }
 
-    private ProcessNetwork At(ClusterWorld site) => new(site.Fabric, address, life, workers);
+    private ProcessNetwork At(ClusterSimulation site) => new(site.Fabric, address, life, workers);
 }

@@ -53,7 +53,7 @@ internal abstract class ToolProcess : ILog
     public bool WasSignalled { get; private set; }
 
     /// <summary>This process's ends of its open connections.</summary>
-    public List<TcpEnd> Connections => [.. _host.World.Sites.SelectMany(site => site.Fabric.OpenEnds).Where(end => end.Host == Address)];
+    public List<SimulatedTcpEndpoint> Connections => [.. _host.World.Sites.SelectMany(site => site.Fabric.OpenEnds).Where(end => end.Host == Address)];
 
     protected CancellationTokenSource Stopping { get; } = new();
 

@@ -6,7 +6,7 @@ using AkkaKv.Simulation.Operators;
 namespace AkkaKv.Simulation.Checks;
 
 /// <summary>Checks that after an operator accepts a data loss, the node with the most data becomes master, so that its keys survive. The clients' checkers cannot see this, because they allow any loss at that time.</summary>
-internal sealed class AcceptedLossChecker(ClusterWorld world)
+internal sealed class AcceptedLossChecker(ClusterSimulation world)
 {
     private const long AnswerMaxMs = 6_000;
 
@@ -41,7 +41,7 @@ internal sealed class AcceptedLossChecker(ClusterWorld world)
             {
                 if (world.Monitoring.InfoOf(node)?.Quorum is { Epoch: > 0 } quorum && quorum.Members.Contains(quorum.Name) && ColdKeysOf(node).Count > 0)
                 {
-                    KeptFilesChecker.Watch(world, node, quorum.Epoch);
+                    SetAsideDataFilesChecker.Watch(world, node, quorum.Epoch);
                 }
             }
         }

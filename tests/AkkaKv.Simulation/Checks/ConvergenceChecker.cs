@@ -5,7 +5,7 @@ using AkkaKv.Simulation.Engine;
 namespace AkkaKv.Simulation.Checks;
 
 /// <summary>When faults end, each shard has one master that serves, and replicas that follow it and end up with its data.</summary>
-internal sealed class ConvergenceChecker(ClusterWorld world)
+internal sealed class ConvergenceChecker(ClusterSimulation world)
 {
     private const long StableMs = 1_500;
     private const long DigestRetryMs = 500;

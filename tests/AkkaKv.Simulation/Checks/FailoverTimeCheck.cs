@@ -10,7 +10,7 @@ internal static class FailoverTimeCheck
     private const long ReplacementMaxMs = 6_000;
 
     /// <summary>Kills a master of a cluster that is in order, waits for its successor, and starts it again.</summary>
-    public static void Check(ClusterWorld world)
+    public static void Check(ClusterSimulation world)
     {
         var masters = world.Monitoring.Masters.Where(host => !host.HasSentinel).ToList();
         if (masters.Count == 0)
@@ -40,5 +40,5 @@ internal static class FailoverTimeCheck
     }
 
     /// <summary>Whether the shard was dissolved. The sentinels turn the nodes of a shard without slots into spares after a while, possibly before the new master was observed.</summary>
-    private static bool IsDissolved(ClusterWorld world, List<Host> nodes) => nodes.TrueForAll(world.Monitoring.IsSpare);
+    private static bool IsDissolved(ClusterSimulation world, List<Host> nodes) => nodes.TrueForAll(world.Monitoring.IsSpare);
 }

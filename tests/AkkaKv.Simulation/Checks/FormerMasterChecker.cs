@@ -15,12 +15,12 @@ internal sealed class FormerMasterChecker
     /// <summary>The timeout of a query to a former master. It is long, because a paused process answers when it resumes.</summary>
     private const long TimeoutMs = 60_000;
 
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly Dictionary<Host, ClientLink> _links = [];
 
-    private FormerMasterChecker(ClusterWorld world) => _world = world;
+    private FormerMasterChecker(ClusterSimulation world) => _world = world;
 
-    public static void Watch(ClusterWorld world)
+    public static void Watch(ClusterSimulation world)
     {
         var checker = new FormerMasterChecker(world);
         world.Monitoring.Heard += checker.OnHeard;

@@ -10,7 +10,7 @@ internal static class FrozenSentinelsCheck
     private const long ReactionMs = 1_000;
 
     /// <summary>Pauses most sentinels of a healthy cluster for longer than <c>down-after</c>.</summary>
-    public static void Check(ClusterWorld world)
+    public static void Check(ClusterSimulation world)
     {
         if (world.Options.SentinelsShareHosts)
         {

@@ -22,17 +22,17 @@ internal sealed partial class MemberStateChecker
     /// <summary>A bound on the length of the inspected messages, above that of a replica's handshake.</summary>
     private const int MessageLengthMax = 1024;
 
-    private readonly ClusterWorld _world;
-    private readonly LossBudget _budget;
+    private readonly ClusterSimulation _world;
+    private readonly DataLossBudget _budget;
     private readonly Dictionary<string, TrackedQuorumMember> _byAddress;
 
-    private MemberStateChecker(ClusterWorld world, LossBudget budget)
+    private MemberStateChecker(ClusterSimulation world, DataLossBudget budget)
     {
         (_world, _budget) = (world, budget);
         _byAddress = world.Hosts.Where(host => host.HasData).ToDictionary(host => host.Address, host => new TrackedQuorumMember(host.Name));
     }
 
-    public static void Watch(ClusterWorld world, LossBudget budget)
+    public static void Watch(ClusterSimulation world, DataLossBudget budget)
     {
         if (!world.Options.HasQuorum)
         {
@@ -90,7 +90,7 @@ internal sealed partial class MemberStateChecker
         (member.ConfirmedBeforeStart, member.HasItsLastFiles, member.DamagedInBoot) = (0, false, null);
     }
 
-    private void OnSent(TcpEnd end, ReadOnlySpan<byte> bytes)
+    private void OnSent(SimulatedTcpEndpoint end, ReadOnlySpan<byte> bytes)
     {
         if (end.Port == Topology.DataPort)
         {

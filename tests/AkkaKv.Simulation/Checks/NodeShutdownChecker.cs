@@ -15,7 +15,7 @@ internal sealed class NodeShutdownChecker
     /// <summary>For this long after a node's exit, the sentinels may still treat its next process as leaving.</summary>
     private const long RememberedMs = 6_000;
 
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly Dictionary<Host, NodeShutdownRecord> _departures = [];
     private readonly Dictionary<string, NodeAnnouncement> _announcements = [];
     private readonly Dictionary<string, string> _quorums = [];
@@ -23,9 +23,9 @@ internal sealed class NodeShutdownChecker
     private readonly HashSet<(SimulatedMember Sentinel, string Shard)> _toldShard = [];
     private SlotMap? _map;
 
-    private NodeShutdownChecker(ClusterWorld world) => _world = world;
+    private NodeShutdownChecker(ClusterSimulation world) => _world = world;
 
-    public static void Watch(ClusterWorld world)
+    public static void Watch(ClusterSimulation world)
     {
         if (world.Options.Layout != Layout.FoundShards)
         {

@@ -8,12 +8,12 @@ internal sealed class NodeShutdownRecord
 {
     private const long LookEveryMs = 200;
 
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly HostProcess _process;
     private readonly SimulatedMember? _member;
     private readonly List<(Host Host, SimulatedMember Member)> _witnesses;
 
-    public NodeShutdownRecord(ClusterWorld world, Host node, HostProcess process, Func<Host, SimulatedMember, bool> isWitness)
+    public NodeShutdownRecord(ClusterSimulation world, Host node, HostProcess process, Func<Host, SimulatedMember, bool> isWitness)
     {
         (_world, Node, _process, _member, BegunAtMs) = (world, node, process, world.Membership.At(node.Address), world.Queue.NowMs);
         _witnesses = [];

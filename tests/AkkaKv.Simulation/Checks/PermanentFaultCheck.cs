@@ -70,12 +70,12 @@ internal sealed class PermanentFaultCheck(Fault fault)
     }
 
     /// <summary>Whether the master's only problem is that the sentinels' lease messages do not reach its cluster port. It still answers and reports to them, so they cannot detect this, and no failover is promised.</summary>
-    private static bool OnlyMissesLeases(ClusterWorld world, Host master) => world.SentinelHosts.Any(sentinel =>
+    private static bool OnlyMissesLeases(ClusterSimulation world, Host master) => world.SentinelHosts.Any(sentinel =>
         world.Fabric.Check(sentinel.Address, master.Address, Topology.ClusterPort) != PacketFate.Open
         && world.Fabric.Check(master.Address, sentinel.Address, Topology.ClusterPort) == PacketFate.Open
         && world.Fabric.Check(sentinel.Address, master.Address, Topology.DataPort) == PacketFate.Open);
 
-    private static bool HasAllMembers(ClusterWorld world, Host master) =>
+    private static bool HasAllMembers(ClusterSimulation world, Host master) =>
         world.Monitoring.InfoOf(master) is { Quorum.Members: { Count: >= 3 } members }
         && members.All(name =>
             world.DataHosts.Any(node => node.Plan.DataAddress == name && (node == master || world.Monitoring.InfoOf(node)?.MasterHost == master.Address)));

@@ -10,7 +10,7 @@ namespace AkkaKv.Simulation.Checks;
 /// <summary>
 /// A master that hands its role over loses no acknowledged write, with a quorum or without, and no node needs a full resynchronisation afterwards.
 /// </summary>
-internal sealed class PlannedFailoverCheck(ClusterWorld world, ConvergenceChecker convergence)
+internal sealed class PlannedFailoverCheck(ClusterSimulation world, ConvergenceChecker convergence)
 {
     private const string Key = "planned-failover";
     private const long WritePeriodMs = 5;

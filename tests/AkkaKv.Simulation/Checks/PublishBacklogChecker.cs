@@ -5,7 +5,7 @@ using AkkaKv.Simulation.Clusters;
 namespace AkkaKv.Simulation.Checks;
 
 /// <summary>Checks that further published messages to a node are dropped once 64 MB are in flight to it.</summary>
-internal sealed class PublishBacklogChecker(ClusterWorld world)
+internal sealed class PublishBacklogChecker(ClusterSimulation world)
 {
     /// <summary>
     /// The most bytes allowed in flight to a node: the manual's bound plus the longest relayed message. That also leaves room for the nodes' other messages.
@@ -17,7 +17,7 @@ internal sealed class PublishBacklogChecker(ClusterWorld world)
     /// </summary>
     private readonly Dictionary<SimulatedMember, HashSet<string>> _removed = [];
 
-    public static void Watch(ClusterWorld world) => world.Membership.Sent += new PublishBacklogChecker(world).OnSent;
+    public static void Watch(ClusterSimulation world) => world.Membership.Sent += new PublishBacklogChecker(world).OnSent;
 
     private void OnSent(SimulatedMember sender, object message)
     {

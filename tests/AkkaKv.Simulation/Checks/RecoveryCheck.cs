@@ -6,7 +6,7 @@ using AkkaKv.Simulation.Operators;
 namespace AkkaKv.Simulation.Checks;
 
 /// <summary>After faults a cluster comes back by itself, or with an operator's help if several nodes of a shard may have lost data.</summary>
-internal sealed class RecoveryCheck(ClusterWorld world, LossBudget budget)
+internal sealed class RecoveryCheck(ClusterSimulation world, DataLossBudget budget)
 {
     public const long DurationMaxMs = 150_000;
 
@@ -14,7 +14,7 @@ internal sealed class RecoveryCheck(ClusterWorld world, LossBudget budget)
     private const long OperatorPatienceMs = 20_000;
 
     private readonly ConvergenceChecker _convergence = new(world);
-    private readonly LossAdviceChecker _advice = new(world);
+    private readonly DataLossAdviceChecker _advice = new(world);
     private readonly RouterEpochChecker _routerEpochs = new(world);
 
     public void Await()

@@ -15,10 +15,10 @@ internal sealed partial class RouterEpochChecker
     private const long CatchUpMaxMs = 10_000;
     private const long AskEveryMs = 500;
 
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly Dictionary<(Host Router, string Shard), (HostProcess Process, long Epoch)> _known = [];
 
-    public RouterEpochChecker(ClusterWorld world)
+    public RouterEpochChecker(ClusterSimulation world)
     {
         _world = world;
 

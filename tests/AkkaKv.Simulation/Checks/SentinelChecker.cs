@@ -12,14 +12,14 @@ namespace AkkaKv.Simulation.Checks;
 /// </summary>
 internal sealed class SentinelChecker
 {
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly Dictionary<(Host Voter, int Disk, string Master, long Epoch), string> _votes = [];
     private readonly Dictionary<(string Master, long Epoch), string> _leaders = [];
     private readonly Dictionary<(string Master, long Epoch), string> _configurations = [];
     private readonly Dictionary<(Host Sender, int Disk, string Master), SentinelHello> _hellos = [];
     private readonly Dictionary<long, SlotMap> _maps = [];
 
-    private SentinelChecker(ClusterWorld world) => _world = world;
+    private SentinelChecker(ClusterSimulation world) => _world = world;
 
     /// <summary>
     /// Epochs restart after a majority has lost its disks, and when a shard is recreated under a former name. A forced failover needs no majority.
@@ -27,9 +27,9 @@ internal sealed class SentinelChecker
     private bool AreEpochsUnique => RemembersThePast(_world) && !_world.Counts.ContainsKey("forced-failover") && _world.Options.Layout != Layout.FoundShards;
 
     /// <summary>False once a majority of the sentinels has lost its disks.</summary>
-    public static bool RemembersThePast(ClusterWorld world) => !world.Counts.ContainsKey("wipe-sentinels");
+    public static bool RemembersThePast(ClusterSimulation world) => !world.Counts.ContainsKey("wipe-sentinels");
 
-    public static void Watch(ClusterWorld world) => world.Membership.Sent += new SentinelChecker(world).OnSent;
+    public static void Watch(ClusterSimulation world) => world.Membership.Sent += new SentinelChecker(world).OnSent;
 
     private void OnSent(SimulatedMember sender, object message)
     {

@@ -8,7 +8,7 @@ namespace AkkaKv.Simulation.Checks;
 /// </summary>
 internal static class SentinelFileChecker
 {
-    public static void Watch(ClusterWorld world)
+    public static void Watch(ClusterSimulation world)
     {
         HashSet<HostProcess> hadFile = [];
         world.Logged += (host, _) =>

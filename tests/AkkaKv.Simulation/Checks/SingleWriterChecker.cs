@@ -15,15 +15,15 @@ internal sealed class SingleWriterChecker
     private const double SureShare = 0.9;
     private const long MarginMs = 50;
 
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly Dictionary<Host, LeaseInterval> _leases = [];
     private readonly Dictionary<Host, long> _returnedAtMs = [];
     private readonly HashSet<Host> _takenForDead = [];
     private readonly Dictionary<(int Shard, long Epoch), Host> _masters = [];
 
-    private SingleWriterChecker(ClusterWorld world) => _world = world;
+    private SingleWriterChecker(ClusterSimulation world) => _world = world;
 
-    public static void Watch(ClusterWorld world)
+    public static void Watch(ClusterSimulation world)
     {
         // INFO does not say to which shard the sentinels have assigned a node.
         if (world.Options.Layout == Layout.FoundShards)

@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Engine;
 namespace AkkaKv.Simulation.Checks;
 
 /// <summary>Disturbs the spread of nodes over zones just before the faults begin, and checks afterwards that the sentinels have repaired it.</summary>
-internal sealed class ZoneSpreadCheck(ClusterWorld world)
+internal sealed class ZoneSpreadCheck(ClusterSimulation world)
 {
     /// <summary>How the sentinels' log lines about a repair begin.</summary>
     public const string RepairLine = "To spread the shards over the zones";

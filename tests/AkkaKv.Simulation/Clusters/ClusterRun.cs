@@ -19,7 +19,7 @@ internal sealed class ClusterRun
     private const double PlannedFailoverChance = 0.4;
     private const double FrozenSentinelsChance = 0.25;
 
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly FaultSchedule _faults;
     private readonly ConvergenceChecker _convergence;
     private readonly RecoveryCheck _recovery;
@@ -28,7 +28,7 @@ internal sealed class ClusterRun
     private readonly HarmlessFaults? _harmless;
     private readonly BackupToolRun? _tool;
 
-    private ClusterRun(ulong seed, ClusterWorld world, IReadOnlyList<string>? faults)
+    private ClusterRun(ulong seed, ClusterSimulation world, IReadOnlyList<string>? faults)
     {
         _world = world;
         _faults = new FaultSchedule(world, world.Random.Fork(), faults);
@@ -55,7 +55,7 @@ internal sealed class ClusterRun
     public static ClusterOutcome Run(ulong seed, TraceLevel trace = TraceLevel.Events, IReadOnlyList<string>? faults = null)
     {
         var random = new SimulationRandom(seed);
-        using var world = new ClusterWorld(ClusterOptions.Draw(seed, random.Fork()), random, trace);
+        using var world = new ClusterSimulation(ClusterOptions.Draw(seed, random.Fork()), random, trace);
         var run = new ClusterRun(seed, world, faults);
         world.Trace.Note("world", $"{world.Options}\n{run._faults}");
         InvariantViolation? violation;
@@ -95,7 +95,7 @@ internal sealed class ClusterRun
     public static IReadOnlySet<string> FeaturesOf(ulong seed)
     {
         var random = new SimulationRandom(seed);
-        using var world = new ClusterWorld(ClusterOptions.Draw(seed, random.Fork()), random, TraceLevel.None);
+        using var world = new ClusterSimulation(ClusterOptions.Draw(seed, random.Fork()), random, TraceLevel.None);
         var run = new ClusterRun(seed, world, null);
         return new HashSet<string>(
             [.. world.Options.Features, .. run._faults.Features, .. run._lasting?.Features ?? [], .. run._harmless?.Features ?? [],
@@ -112,7 +112,7 @@ internal sealed class ClusterRun
         HandoverChecker.Watch(_world);
         MetadataChecker.Start(_world);
         NewNodeChecker.Start(_world);
-        ReportChecker.Start(_world);
+        NodeStatusConsistencyChecker.Start(_world);
         _world.Run(_world.Random.Between(500, 3_000));
         _tool?.Start();
         if (_harmless is not null)

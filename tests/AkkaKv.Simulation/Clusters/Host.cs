@@ -13,10 +13,10 @@ internal sealed class Host
     /// <summary>The number of simulated kernels. With five, about half of the masters share a kernel with one of three sentinels.</summary>
     private const int Kernels = 5;
 
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private int _holds;
 
-    public Host(ClusterWorld world, HostPlan plan)
+    public Host(ClusterSimulation world, HostPlan plan)
     {
         (_world, Plan, IsWanted) = (world, plan, !plan.IsSpare);
         Zone = world.Topology.FirstZoneOf(plan);
@@ -34,7 +34,7 @@ internal sealed class Host
         Disk.Syncing += () => Process?.OnSyncing();
     }
 
-    public ClusterWorld World => _world;
+    public ClusterSimulation World => _world;
 
     public HostPlan Plan { get; }
 

@@ -17,7 +17,7 @@ internal sealed class HostProcess : INodeProcessEnvironment
     /// <summary>A bound on the work that a killed process may do to free its memory.</summary>
     private const int CleanUpStepsMax = 20_000;
 
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly Host _host;
     private readonly Machine _machine;
     private readonly SimulatedWorkers _workers;
@@ -25,7 +25,7 @@ internal sealed class HostProcess : INodeProcessEnvironment
     private readonly ActorThreads _threads;
     private readonly SimulatedActorSystems _systems;
 
-    public HostProcess(ClusterWorld world, Host host)
+    public HostProcess(ClusterSimulation world, Host host)
     {
         (_world, _host) = (world, host);
         var random = world.Random.Fork();

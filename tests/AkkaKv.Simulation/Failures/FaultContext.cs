@@ -4,17 +4,17 @@ using AkkaKv.Simulation.Engine;
 namespace AkkaKv.Simulation.Failures;
 
 /// <summary>The context in which faults run, and the list of active faults.</summary>
-internal sealed class FaultContext(ClusterWorld world, SimulationRandom random, LossBudget budget, long durationMaxMs)
+internal sealed class FaultContext(ClusterSimulation world, SimulationRandom random, DataLossBudget budget, long durationMaxMs)
 {
     private readonly List<Action> _repairs = [];
     private (long AddedMs, long MaxMs) _duration = (0, long.MaxValue);
     private int _healings;
 
-    public ClusterWorld World => world;
+    public ClusterSimulation World => world;
 
     public SimulationRandom Random => random;
 
-    public LossBudget Budget => budget;
+    public DataLossBudget Budget => budget;
 
     /// <summary>The names of the faults that were chosen for this simulation.</summary>
     public IReadOnlyList<string> OwnFaults { get; init; } = [];

@@ -12,7 +12,7 @@ internal sealed class FaultSchedule
 {
     private const int TriesMax = 3;
 
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly SimulationRandom _random;
     private readonly FaultContext _scene;
     private readonly List<Fault> _kinds;
@@ -26,7 +26,7 @@ internal sealed class FaultSchedule
     /// <param name="world">The simulated cluster that the faults hit.</param>
     /// <param name="random">Draws the faults' kinds, times and targets.</param>
     /// <param name="only">The names of the only faults to inject; null to choose them at random.</param>
-    public FaultSchedule(ClusterWorld world, SimulationRandom random, IReadOnlyList<string>? only = null)
+    public FaultSchedule(ClusterSimulation world, SimulationRandom random, IReadOnlyList<string>? only = null)
     {
         (_world, _random) = (world, random);
 
@@ -40,19 +40,19 @@ internal sealed class FaultSchedule
         }
 
         (_periodMaxMs, _burstMax, _triggerChance) = (random.Pick(1_500, 4_000, 8_000), random.Pick(1, 2, 4), random.Pick(0, 0.02, 0.1));
-        Budget = new LossBudget(world, isReckless: random.Chance(0.3));
+        Budget = new DataLossBudget(world, isReckless: random.Chance(0.3));
         _scene = new FaultContext(world, random, Budget, random.Pick(1_500, 5_000, 12_000)) { OwnFaults = [.. _kinds.Select(kind => kind.Name)] };
         world.Logged += (host, _) => OnLogged(host);
     }
 
     public static IEnumerable<Fault> Known =>
     [
-        .. ProcessFaults.All, .. LoadFaults.All, .. GroupFaults.All, .. DiskFaults.All, .. FileFaults.All, .. FaultChain.All, .. ReplicaLag.All,
+        .. ProcessFaults.All, .. LoadFaults.All, .. CorrelatedFaults.All, .. DiskFaults.All, .. FileFaults.All, .. DiskFaultSequence.All, .. ReplicaLag.All,
         .. NetworkFaults.All,
         .. ShardActions.All, .. NodeActions.All, .. ForeignDirectoryFault.All, .. BulkPublisher.All,
     ];
 
-    public LossBudget Budget { get; }
+    public DataLossBudget Budget { get; }
 
     /// <summary>The chosen faults' feature names, by which <c>--with</c> selects simulations.</summary>
     public IEnumerable<string> Features => _kinds.Select(kind => kind.Name).Append(Budget.IsReckless ? "reckless" : "cautious");

@@ -9,7 +9,7 @@ internal static class NetworkFaults
     public static readonly Fault[] All =
     [
         new("isolate", (scene, host) => Cut(
-            scene, [host.Address], [.. AddressesOf(scene.World.Hosts), .. scene.Random.Chance(0.3) ? [ClusterWorld.ClientHost] : (string[])[]])),
+            scene, [host.Address], [.. AddressesOf(scene.World.Hosts), .. scene.Random.Chance(0.3) ? [ClusterSimulation.ClientHost] : (string[])[]])),
         new("split", (scene, host) => Split(scene, host, scene.World.Hosts.Where(_ => scene.Random.Chance(0.35)))),
         new("cut-from-peers", (scene, host) => Cut(scene, [host.Address], AddressesOf(scene.GroupOf(host)))),
         new("cut-from-sentinels", (scene, host) => Cut(scene, [host.Address], AddressesOf(scene.World.SentinelHosts))),
@@ -76,7 +76,7 @@ internal static class NetworkFaults
         });
     }
 
-    private static bool ForSomeConnections(FaultContext scene, Host host, Action<TcpEnd> fault)
+    private static bool ForSomeConnections(FaultContext scene, Host host, Action<SimulatedTcpEndpoint> fault)
     {
         var share = scene.Random.Pick(0.2, 1);
         foreach (var end in scene.World.Fabric.OpenEnds.Where(end => end.Host == host.Address && scene.Random.Chance(share)).ToList())
@@ -87,7 +87,7 @@ internal static class NetworkFaults
         return true;
     }
 
-    private static void Stall(FaultContext scene, TcpEnd end) => end.Stall(1000 * Math.Min(scene.DrawDurationMs(), 5_000));
+    private static void Stall(FaultContext scene, SimulatedTcpEndpoint end) => end.Stall(1000 * Math.Min(scene.DrawDurationMs(), 5_000));
 
     /// <summary>Stalls the replication stream or its acknowledgements for some seconds at all replicas of a master. Clients that wait for the quorum time out, but the master usually keeps its role, so their writes survive.</summary>
     private static bool StallReplication(FaultContext scene, Host host)

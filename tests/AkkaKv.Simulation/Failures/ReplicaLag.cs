@@ -47,7 +47,7 @@ internal static class ReplicaLag
     }
 
     /// <summary>Looks for a key in the master's slots, and gives it a large value that expires at once.</summary>
-    private static void WriteBulk(ClusterWorld world, Host master, int attempt) =>
+    private static void WriteBulk(ClusterSimulation world, Host master, int attempt) =>
         world.Cli.Ask(master, Topology.DataPort, ["EXISTS", $"bulk:{attempt}"], reply =>
     {
         if (reply is { IsError: false })

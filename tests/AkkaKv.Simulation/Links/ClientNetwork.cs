@@ -17,7 +17,7 @@ internal sealed class ClientNetwork(NetworkFabric fabric, string ownHost) : ICli
     private sealed class ClientSocket(Action<byte[]> received, Action<bool> closed) : IClientSocket
     {
         private readonly List<byte[]> _unsent = [];
-        private TcpEnd? _end;
+        private SimulatedTcpEndpoint? _end;
         private bool _isClosed;
 
         public bool IsReset => _end is { IsReset: true };
@@ -40,7 +40,7 @@ internal sealed class ClientNetwork(NetworkFabric fabric, string ownHost) : ICli
             _end?.Close();
         }
 
-        public void OnConnected(TcpEnd? end)
+        public void OnConnected(SimulatedTcpEndpoint? end)
         {
             _end = end;
             if (_isClosed)
@@ -60,7 +60,7 @@ internal sealed class ClientNetwork(NetworkFabric fabric, string ownHost) : ICli
             Receive(end);
         }
 
-        private void Receive(TcpEnd end)
+        private void Receive(SimulatedTcpEndpoint end)
         {
             if (end.UnreadBytes > 0)
             {

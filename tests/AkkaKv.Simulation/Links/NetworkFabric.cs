@@ -26,16 +26,16 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
 
     private readonly List<FirewallRule> _rules = [];
     private readonly HashSet<string> _poweredOff = [];
-    private readonly Dictionary<(string Host, int Port), Action<TcpEnd>> _listeners = [];
+    private readonly Dictionary<(string Host, int Port), Action<SimulatedTcpEndpoint>> _listeners = [];
     private readonly List<Action> _blocked = [];
-    private readonly List<TcpEnd> _ends = [];
+    private readonly List<SimulatedTcpEndpoint> _ends = [];
     private int _connections;
 
     /// <summary>Raised when a process sends bytes on a TCP connection. Checkers listen to it, as tcpdump would.</summary>
-    public event Action<TcpEnd, ReadOnlySpan<byte>>? Sent;
+    public event Action<SimulatedTcpEndpoint, ReadOnlySpan<byte>>? Sent;
 
     /// <summary>Raised when a connection is established, with the client's end of it.</summary>
-    public event Action<TcpEnd>? Opened;
+    public event Action<SimulatedTcpEndpoint>? Opened;
 
     /// <summary>A connection to this host and port was refused, by the host or by a firewall.</summary>
     public event Action<string, int>? Refused;
@@ -49,9 +49,9 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
     public bool HasRules => _rules.Count > 0;
 
     /// <summary>The ends of all connections that their owners have not closed.</summary>
-    public IReadOnlyList<TcpEnd> OpenEnds => _ends;
+    public IReadOnlyList<SimulatedTcpEndpoint> OpenEnds => _ends;
 
-    public void OnSent(TcpEnd end, ReadOnlySpan<byte> bytes) => Sent?.Invoke(end, bytes);
+    public void OnSent(SimulatedTcpEndpoint end, ReadOnlySpan<byte> bytes) => Sent?.Invoke(end, bytes);
 
     public long DrawDelayUs() =>
         random.Between(Weather.DelayMinUs, Weather.DelayMaxUs) + (random.Chance(Weather.SpikeChance) ? random.Between(0, Weather.SpikeMaxUs) : 0);
@@ -102,7 +102,7 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
     /// <summary>Calls back some time after the next change that may have unblocked a link.</summary>
     public void RetryLater(Action retry) => _blocked.Add(retry);
 
-    public void Listen(string host, int port, Action<TcpEnd> accepted) => _listeners.Add((host, port), accepted);
+    public void Listen(string host, int port, Action<SimulatedTcpEndpoint> accepted) => _listeners.Add((host, port), accepted);
 
     public void StopListening(string host, int port) => _listeners.Remove((host, port));
 
@@ -112,7 +112,7 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
     /// <param name="port">The port to connect to.</param>
     /// <param name="timeoutUs">The connect timeout in microseconds.</param>
     /// <param name="done">Gets the connection, or null and whether it was refused.</param>
-    public void Connect(string from, string to, int port, long timeoutUs, Action<TcpEnd?, bool> done)
+    public void Connect(string from, string to, int port, long timeoutUs, Action<SimulatedTcpEndpoint?, bool> done)
     {
         const long RepeatUs = 1_000_000;
         var deadlineUs = queue.NowUs + timeoutUs;
@@ -146,7 +146,7 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
             }
             else
             {
-                var (client, server) = TcpEnd.CreatePair(this, from, 30_000 + (_connections++ % 30_000), to, port);
+                var (client, server) = SimulatedTcpEndpoint.CreatePair(this, from, 30_000 + (_connections++ % 30_000), to, port);
                 _ends.Add(client);
                 _ends.Add(server);
                 Opened?.Invoke(client);
@@ -156,7 +156,7 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
         }
     }
 
-    public void Forget(TcpEnd end) => _ends.Remove(end);
+    public void Forget(SimulatedTcpEndpoint end) => _ends.Remove(end);
 
     private void Retransmit()
     {

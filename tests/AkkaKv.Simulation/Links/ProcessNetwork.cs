@@ -14,7 +14,7 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
     private uint _eventQuestions;
 
     /// <summary>Chooses the sockets that throw an <see cref="InjectedDefect"/>.</summary>
-    public Func<TcpEnd, bool> IsDefective { get; set; } = _ => false;
+    public Func<SimulatedTcpEndpoint, bool> IsDefective { get; set; } = _ => false;
 
     /// <summary>Whether the socket thread has more events in its current poll. Usually true during a socket event, so that output is sometimes batched with later output, sometimes ends a batch, and is sometimes sent alone.</summary>
     public bool HasEventsLeft => life.IsInSocketEvent && ++_eventQuestions % 6 > 1;
@@ -26,7 +26,7 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
             return;
         }
 
-        fabric.Connect(host, request.Host, request.Port, (long)(request.Timeout ?? Connector.Timeout).TotalMicroseconds, (end, isRefused) =>
+        fabric.Connect(host, request.Host, request.Port, (long)(request.Timeout ?? TcpConnector.Timeout).TotalMicroseconds, (end, isRefused) =>
         {
             if (life.IsOver)
             {
@@ -89,17 +89,17 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
         }
     }
 
-    private SimulatedSocket SocketOf(TcpEnd end) => new(end, life, workers) { IsDefective = IsDefective(end) };
+    private SimulatedSocket SocketOf(SimulatedTcpEndpoint end) => new(end, life, workers) { IsDefective = IsDefective(end) };
 
     private sealed class SimulatedListener : IListener
     {
         private readonly NetworkFabric _fabric;
         private readonly string _host;
-        private readonly Action<TcpEnd> _accepted;
-        private List<TcpEnd>? _backlog = [];
+        private readonly Action<SimulatedTcpEndpoint> _accepted;
+        private List<SimulatedTcpEndpoint>? _backlog = [];
         private bool _isClosed;
 
-        public SimulatedListener(NetworkFabric fabric, string host, int port, Action<TcpEnd> accepted)
+        public SimulatedListener(NetworkFabric fabric, string host, int port, Action<SimulatedTcpEndpoint> accepted)
         {
             (_fabric, _host, _accepted, EndPoints) = (fabric, host, accepted, [new IPEndPoint(IPAddress.Parse(host), port)]);
             fabric.Listen(host, port, end => (_backlog is null ? accepted : _backlog.Add)(end));

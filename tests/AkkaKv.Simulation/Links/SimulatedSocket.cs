@@ -8,7 +8,7 @@ using AkkaKv.Simulation.Machines;
 namespace AkkaKv.Simulation.Links;
 
 /// <summary>A process's socket, over which the product's connections run unchanged.</summary>
-internal sealed class SimulatedSocket(TcpEnd end, ProcessLifetime life, IWorkers workers) : ConnectedSocket
+internal sealed class SimulatedSocket(SimulatedTcpEndpoint end, ProcessLifetime life, IWorkers workers) : ConnectedSocket
 {
     /// <summary>Whether the socket throws an <see cref="InjectedDefect"/> when a connection takes it over.</summary>
     public bool IsDefective { get; init; }
@@ -49,7 +49,7 @@ internal sealed class SimulatedSocket(TcpEnd end, ProcessLifetime life, IWorkers
     /// <summary>Simulated socket I/O that behaves like the epoll implementation.</summary>
     private sealed class SimulatedSocketIo : SocketIo
     {
-        private readonly TcpEnd _end;
+        private readonly SimulatedTcpEndpoint _end;
         private readonly ProcessLifetime _life;
         private readonly ISocketIoOwner _owner;
         private readonly Action _look;
@@ -58,7 +58,7 @@ internal sealed class SimulatedSocket(TcpEnd end, ProcessLifetime life, IWorkers
         private bool _isEndTold;
         private bool _isStarted;
 
-        public SimulatedSocketIo(TcpEnd end, ProcessLifetime life, ISocketIoOwner owner)
+        public SimulatedSocketIo(SimulatedTcpEndpoint end, ProcessLifetime life, ISocketIoOwner owner)
         {
             (_end, _life, _owner, _look) = (end, life, owner, Look);
             end.Changed += () => life.Deliver(_look);

@@ -34,7 +34,7 @@ internal sealed class BulkWriter(FaultContext scene, WatchedMove move, ClientLin
 
     private static readonly string Value = new('v', 1 << 20);
 
-    private static bool MayWrite(ClusterWorld world) => world.Counts.GetValueOrDefault(Counted) < WritesMax;
+    private static bool MayWrite(ClusterSimulation world) => world.Counts.GetValueOrDefault(Counted) < WritesMax;
 
     private static void Begin(FaultContext scene, WatchedMove move, Host target)
     {

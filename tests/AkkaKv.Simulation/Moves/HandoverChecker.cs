@@ -10,12 +10,12 @@ namespace AkkaKv.Simulation.Moves;
 /// </summary>
 internal sealed class HandoverChecker
 {
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly Dictionary<WatchedMove, HandoverProgress> _moves = [];
 
-    private HandoverChecker(ClusterWorld world) => _world = world;
+    private HandoverChecker(ClusterSimulation world) => _world = world;
 
-    public static void Watch(ClusterWorld world)
+    public static void Watch(ClusterSimulation world)
     {
         if (!world.Options.HasQuorum)
         {

@@ -22,13 +22,13 @@ internal sealed class MetadataChecker
 
     private static readonly string[] Keys = [.. Enumerable.Range(0, 12).Select(number => $"{KeyPrefix}{number}")];
 
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly Dictionary<WatchedMove, StateBeforeMove> _before = [];
 
-    private MetadataChecker(ClusterWorld world) => _world = world;
+    private MetadataChecker(ClusterSimulation world) => _world = world;
 
     /// <summary>Writes the keys: hashes that have outgrown the compact encoding, and have shrunk again.</summary>
-    public static void Start(ClusterWorld world)
+    public static void Start(ClusterSimulation world)
     {
         if (world.Options is not { HasShards: true, HasQuorum: true })
         {

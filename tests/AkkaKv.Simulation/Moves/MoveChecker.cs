@@ -14,12 +14,12 @@ internal sealed class MoveChecker
     private static readonly string[] LastingErrors = ["says: OOM", "says: NOPERM", "says: MISCONF"];
     private static readonly string[] RefusalsAtStart = ["says: NOPERM", "has room for"];
 
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly List<(Host Node, int? Slot)> _cancellations = [];
     private readonly HashSet<string> _acceptedUnchecked = [];
     private readonly List<Action> _repairs = [];
 
-    public MoveChecker(ClusterWorld world)
+    public MoveChecker(ClusterSimulation world)
     {
         _world = world;
         world.Moves.Reported += Check;

@@ -31,7 +31,7 @@ internal static class MoveFaults
     private static bool SlowDown(FaultContext scene, Host host)
     {
         var world = scene.World;
-        List<TcpEnd> slowed = [];
+        List<SimulatedTcpEndpoint> slowed = [];
         world.Fabric.Opened += OnOpened;
         scene.RepairWhenHealed(() =>
         {
@@ -40,7 +40,7 @@ internal static class MoveFaults
         });
         return true;
 
-        void OnOpened(TcpEnd client)
+        void OnOpened(SimulatedTcpEndpoint client)
         {
             var masters = world.Monitoring.Masters.Where(master => master.Address == client.Host || master.Address == client.Peer.Host).ToList();
             if (client.Peer.Port != Topology.DataPort || masters is not [var one, var other] || world.Monitoring.ShardOf(one).Contains(other))

@@ -10,7 +10,7 @@ namespace AkkaKv.Simulation.Moves;
 /// <summary>
 /// Checks the manual's promises about a move's memory: the source buffers a bounded amount of writes, and copies nothing to a target that is full.
 /// </summary>
-internal sealed class MoveMemoryChecker(ClusterWorld world)
+internal sealed class MoveMemoryChecker(ClusterSimulation world)
 {
     /// <summary>
     /// The tolerance on a slot move's buffered bytes, which include a piece of the copy, with values of up to 10 MB, and the writes since the source last
@@ -19,9 +19,9 @@ internal sealed class MoveMemoryChecker(ClusterWorld world)
     private const long ToleranceBytes = 40 << 20;
 
     /// <summary>The connections on which a peer has reported that it is full and evicts nothing.</summary>
-    private readonly HashSet<TcpEnd> _toFullNodes = [];
+    private readonly HashSet<SimulatedTcpEndpoint> _toFullNodes = [];
 
-    public static void Watch(ClusterWorld world)
+    public static void Watch(ClusterSimulation world)
     {
         if (!world.Options.HasShards)
         {
@@ -52,7 +52,7 @@ internal sealed class MoveMemoryChecker(ClusterWorld world)
     }
 
     /// <summary>Detects keys that are copied to a full target. Only keys that have always existed count, because the slots may have been empty when the source checked the target's free memory.</summary>
-    private void OnSent(TcpEnd end, ReadOnlySpan<byte> bytes)
+    private void OnSent(SimulatedTcpEndpoint end, ReadOnlySpan<byte> bytes)
     {
         if (end.Port == Topology.DataPort)
         {

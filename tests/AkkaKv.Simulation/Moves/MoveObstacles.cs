@@ -30,7 +30,7 @@ internal static class MoveObstacles
     ];
 
     /// <summary>Blocks a port between two groups of hosts, in both directions.</summary>
-    public static List<FirewallRule> Block(ClusterWorld world, IReadOnlyList<Host> one, IReadOnlyList<Host> other, int port, PacketFate effect)
+    public static List<FirewallRule> Block(ClusterSimulation world, IReadOnlyList<Host> one, IReadOnlyList<Host> other, int port, PacketFate effect)
     {
         world.Trace.Note("network", $"{effect}: {string.Join(' ', one)} <-> {string.Join(' ', other.Except(one))}, port {port}");
         List<FirewallRule> rules = [.. one.SelectMany(near => other.Except(one)
@@ -39,7 +39,7 @@ internal static class MoveObstacles
         return rules;
     }
 
-    public static void Open(ClusterWorld world, List<FirewallRule> rules)
+    public static void Open(ClusterSimulation world, List<FirewallRule> rules)
     {
         world.Trace.Note("network", $"open again: {string.Join(' ', rules.Select(rule => rule.From).Distinct())}");
         world.Fabric.Remove(rules);

@@ -12,18 +12,18 @@ internal sealed class NewNodeChecker
     private const long TimeoutMs = 1_000;
     private const int ProbesMax = 30;
 
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly HashSet<Host> _unstarted;
     private int _ends;
 
     /// <summary>How many data processes had ended when all data nodes were last seen to have the user.</summary>
     private int? _endsWhenEverywhere;
 
-    private NewNodeChecker(ClusterWorld world) => (_world, _unstarted) = (world, [.. world.Hosts.Where(host => host is { HasData: true, Plan.IsSpare: true })]);
+    private NewNodeChecker(ClusterSimulation world) => (_world, _unstarted) = (world, [.. world.Hosts.Where(host => host is { HasData: true, Plan.IsSpare: true })]);
 
     private bool IsEverywhere => _endsWhenEverywhere == _ends;
 
-    public static void Start(ClusterWorld world)
+    public static void Start(ClusterSimulation world)
     {
         if (!world.Options.HasShards)
         {

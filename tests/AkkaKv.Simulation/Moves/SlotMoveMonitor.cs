@@ -14,7 +14,7 @@ internal sealed class SlotMoveMonitor
     private static readonly string[] AskForMoves = ["CLUSTER", "GETSLOTMIGRATIONS"];
     private static readonly string[] AskForNodes = ["CLUSTER", "NODES"];
 
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly List<WatchedMove> _active = [];
     private readonly HashSet<string> _seen = [];
     private readonly Dictionary<string, Host> _hostsById = [];
@@ -22,7 +22,7 @@ internal sealed class SlotMoveMonitor
     /// <summary>The sources that are being polled, and when each has last begun a move or changed its state.</summary>
     private readonly Dictionary<Host, long> _changedAtMs = [];
 
-    public SlotMoveMonitor(ClusterWorld world)
+    public SlotMoveMonitor(ClusterSimulation world)
     {
         _world = world;
         world.Logged += OnLogged;

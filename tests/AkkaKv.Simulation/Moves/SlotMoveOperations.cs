@@ -85,7 +85,7 @@ internal static class SlotMoveOperations
     });
 
     /// <summary>Sends the commands that <c>redis-cli --cluster reshard</c> sends to the source for one slot.</summary>
-    private static void Reshard(ClusterWorld world, Host source, int slot, string targetId)
+    private static void Reshard(ClusterSimulation world, Host source, int slot, string targetId)
     {
         world.Trace.Note("operator", $"reshards slot {slot} of {source}");
         var link = world.Cli.Connect(source, Topology.DataPort);

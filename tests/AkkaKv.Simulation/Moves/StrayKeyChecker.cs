@@ -12,7 +12,7 @@ internal static partial class StrayKeyChecker
     private const long AnswerMaxMs = 6_000;
 
     /// <summary>Runs a restore, and checks that one of the shard's nodes logs the stray keys, if there are any.</summary>
-    public static void Check(ClusterWorld world, List<Host> shard, byte[] backup, Action restore)
+    public static void Check(ClusterSimulation world, List<Host> shard, byte[] backup, Action restore)
     {
         var keys = LastingKey().Matches(Encoding.Latin1.GetString(backup)).Select(match => match.Value).ToList();
         var strayBefore = ForeignOf(world, shard, keys);
@@ -37,7 +37,7 @@ internal static partial class StrayKeyChecker
     }
 
     /// <summary>The keys whose slots the shard's master does not list as its own; none if there is no master.</summary>
-    private static List<string> ForeignOf(ClusterWorld world, List<Host> shard, List<string> keys)
+    private static List<string> ForeignOf(ClusterSimulation world, List<Host> shard, List<string> keys)
     {
         if (keys.Count == 0 || !world.Options.HasShards || world.Monitoring.Masters.Intersect(shard).FirstOrDefault() is not { } master)
         {

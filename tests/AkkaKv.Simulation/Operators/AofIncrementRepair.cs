@@ -11,7 +11,7 @@ namespace AkkaKv.Simulation.Operators;
 internal static partial class AofIncrementRepair
 {
     /// <summary>Repairs the nodes of a simulated cluster without a quorum. Returns whether any needed it.</summary>
-    public static bool TryRun(ClusterWorld world)
+    public static bool TryRun(ClusterSimulation world)
     {
         if (world.Options is { HasQuorum: true } or { AppendFsync: "always" })
         {
@@ -22,7 +22,7 @@ internal static partial class AofIncrementRepair
     }
 
     /// <summary>If a node has reported a damaged offset in its last incremental AOF file, truncates the file there and deletes <c>quorum.json</c>, as the node's log advises.</summary>
-    public static bool TryTruncate(ClusterWorld world, Host node)
+    public static bool TryTruncate(ClusterSimulation world, Host node)
     {
         if (Damage().Match(node.StartError) is not { Success: true, Groups: var damage })
         {

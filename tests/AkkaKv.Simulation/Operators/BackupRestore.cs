@@ -11,11 +11,11 @@ internal sealed class BackupRestore
     private const long StepMaxMs = 30_000;
     private const long LookEveryMs = 100;
 
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly List<Host> _shard;
     private readonly byte[] _backup;
 
-    private BackupRestore(ClusterWorld world, List<Host> shard, byte[] backup) => (_world, _shard, _backup) = (world, shard, backup);
+    private BackupRestore(ClusterSimulation world, List<Host> shard, byte[] backup) => (_world, _shard, _backup) = (world, shard, backup);
 
     public List<Host> Shard => _shard;
 
@@ -29,7 +29,7 @@ internal sealed class BackupRestore
     public static bool Fits(ClusterOptions options) => options is { HasQuorum: true, SentinelsShareHosts: false, Layout: not Layout.FoundShards };
 
     /// <summary>Has a master save, and copies its file. Null if it could not.</summary>
-    public static BackupRestore? TakeBackup(ClusterWorld world)
+    public static BackupRestore? TakeBackup(ClusterSimulation world)
     {
         var master = world.Random.Pick([.. world.Monitoring.Masters]);
         bool? isSaved = null;
@@ -73,7 +73,7 @@ internal sealed class BackupRestore
     /// A node that went on while it could not write <c>quorum.json</c> may take its own files for a backup after a crash. The operator then does what its log
     /// says.
     /// </summary>
-    public static void WatchStaleRecords(ClusterWorld world)
+    public static void WatchStaleRecords(ClusterSimulation world)
     {
         HashSet<Host> stale = [];
         world.Logged += (host, line) => _ = line.Contains("quorum.json cannot be written", StringComparison.Ordinal) && stale.Add(host);
@@ -124,7 +124,7 @@ internal sealed class BackupRestore
     });
 
     /// <summary>A node that refuses the restored files logs that it will fetch the shard's data once <c>quorum.json</c> is deleted.</summary>
-    private static void DeleteRecordWhenAsked(ClusterWorld world, Host node) => world.Queue.AfterMs(LookEveryMs, () =>
+    private static void DeleteRecordWhenAsked(ClusterSimulation world, Host node) => world.Queue.AfterMs(LookEveryMs, () =>
     {
         if (node.Process is null && node.StartError.Contains($"delete {PathOf(node, "quorum.json")}", StringComparison.Ordinal))
         {
@@ -138,7 +138,7 @@ internal sealed class BackupRestore
         }
     });
 
-    private static void ReplaceDataFiles(ClusterWorld world, Host node, byte[] backup)
+    private static void ReplaceDataFiles(ClusterSimulation world, Host node, byte[] backup)
     {
         world.Trace.Note(node.Name, "gets the backup in place of its data files");
         var file = new DiskSnapshot.SavedFile(PathOf(node, "dump.rdb"), backup, UnixFileMode.UserRead | UnixFileMode.UserWrite, node.Disk.UtcNow);

@@ -18,14 +18,14 @@ internal sealed class ForeignDirectoryFault
     private const long DurationMinMs = 2_000;
     private const long RestartMaxMs = 300;
 
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly Host _node;
     private readonly string _ownId;
     private readonly string _foreignId;
     private string? _firstMaster;
     private bool _isOver;
 
-    private ForeignDirectoryFault(ClusterWorld world, Host node, string ownId, string foreignId) =>
+    private ForeignDirectoryFault(ClusterSimulation world, Host node, string ownId, string foreignId) =>
         (_world, _node, _ownId, _foreignId) = (world, node, ownId, foreignId);
 
     /// <summary>Rewrites the cluster id in the directory of a node that does not run. False if it has another one.</summary>

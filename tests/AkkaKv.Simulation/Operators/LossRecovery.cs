@@ -7,7 +7,7 @@ using AkkaKv.Simulation.Failures;
 namespace AkkaKv.Simulation.Operators;
 
 /// <summary>Follows the manual's steps for a shard whose majority has lost data.</summary>
-internal sealed class LossRecovery(ClusterWorld world, ConvergenceChecker convergence)
+internal sealed class LossRecovery(ClusterSimulation world, ConvergenceChecker convergence)
 {
     private const long AttemptMs = 15_000;
 

@@ -34,7 +34,7 @@ internal sealed class NodeInfo(string text, long askedAtMs)
 }
 
 /// <summary>Polls each data node's INFO twice a second. Faults and operators use it to choose their targets, and checkers for their verdicts.</summary>
-internal sealed class Monitoring(ClusterWorld world)
+internal sealed class Monitoring(ClusterSimulation world)
 {
     private const long PeriodMs = 500;
     private const long TimeoutMs = 1_000;

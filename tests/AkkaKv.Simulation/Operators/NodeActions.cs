@@ -18,7 +18,7 @@ internal static class NodeActions
     ];
 
     /// <summary>Asks a sentinel for the names of its masters.</summary>
-    public static void AskMasterNames(ClusterWorld world, Host sentinel, Action<List<string>> done) =>
+    public static void AskMasterNames(ClusterSimulation world, Host sentinel, Action<List<string>> done) =>
         world.Cli.Ask(sentinel, Topology.SentinelPort, ["SENTINEL", "MASTERS"], reply => done([.. (reply?.Items ?? []).Select(master => master[1].Text)]));
 
     private static bool AtNode(FaultContext scene, Host host, params string[] command)
@@ -65,7 +65,7 @@ internal static class NodeActions
     }
 
     /// <summary>Repeats the command to change the quorum until a master serves with the new members, and then stops the replaced node.</summary>
-    private static void FinishReplacement(ClusterWorld world, Host former)
+    private static void FinishReplacement(ClusterSimulation world, Host former)
     {
         const long RetryMs = 2_000;
         var wanted = world.Topology.QuorumNodes.Select(member => member.DataAddress).ToHashSet();

@@ -9,14 +9,14 @@ namespace AkkaKv.Simulation.Operators;
 /// </summary>
 internal sealed class NodeRemoval
 {
-    private readonly ClusterWorld _world;
+    private readonly ClusterSimulation _world;
     private readonly Host _node;
     private bool _isNeeded;
     private bool _hasStopped;
 
-    private NodeRemoval(ClusterWorld world, Host node) => (_world, _node) = (world, node);
+    private NodeRemoval(ClusterSimulation world, Host node) => (_world, _node) = (world, node);
 
-    public static void Begin(ClusterWorld world, Host node)
+    public static void Begin(ClusterSimulation world, Host node)
     {
         var removal = new NodeRemoval(world, node);
         world.Logged += removal.OnLogged;

@@ -10,7 +10,7 @@ namespace AkkaKv.Simulation.Operators;
 /// An operator takes one replica back to a copy of its disk and, against the manual, keeps <c>quorum.json</c>. Nothing else fails meanwhile, so no write may be
 /// lost, and the master must warn that the member has returned with less than it had confirmed.
 /// </summary>
-internal sealed partial class ReplicaDiskRollbackCheck(ClusterWorld world, Host master, Host replica)
+internal sealed partial class ReplicaDiskRollbackCheck(ClusterSimulation world, Host master, Host replica)
 {
     private const long ReturnMaxMs = 20_000;
 

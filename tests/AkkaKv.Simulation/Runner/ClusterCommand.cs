@@ -39,7 +39,7 @@ internal static class ClusterCommand
                 case "--faults"
                     when text.Split(',').All(name => FaultSchedule.Known.Any(kind => kind.Name == name)):
                     plan = plan with { Faults = text.Split(',') }; break;
-                case "--with": plan = plan with { Filter = new WorldFilter(text) }; break;
+                case "--with": plan = plan with { Filter = new SeedFeatureFilter(text) }; break;
                 default:
                     Console.Error.WriteLine($"Unknown option or wrong value: {arguments[index]} {text}".TrimEnd());
                     return ShowUsage();
@@ -49,7 +49,7 @@ internal static class ClusterCommand
 
         if (plan.Filter.FindUnknownWord() is { } unknown)
         {
-            Console.Error.WriteLine($"No world has '{unknown}'. Worlds have: {string.Join(", ", WorldFilter.KnownWords())}");
+            Console.Error.WriteLine($"No world has '{unknown}'. Worlds have: {string.Join(", ", SeedFeatureFilter.KnownWords())}");
             return 2;
         }
 

@@ -18,7 +18,7 @@ internal sealed record SimulationBatchPlan
 
     public bool EndsAtFailure { get; init; }
 
-    public WorldFilter Filter { get; init; } = new("");
+    public SeedFeatureFilter Filter { get; init; } = new("");
 
     /// <summary>The names of the only faults to inject; null lets each seed choose its own.</summary>
     public IReadOnlyList<string>? Faults { get; init; }

@@ -21,9 +21,9 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
     private const int ShownLinesMax = 200;
 
     private readonly List<(Host Host, string Line)> _log = [];
-    private ClusterWorld? _world;
+    private ClusterSimulation? _world;
 
-    private protected ClusterWorld World => _world ?? throw new InvalidOperationException("The cluster is not started.");
+    private protected ClusterSimulation World => _world ?? throw new InvalidOperationException("The cluster is not started.");
 
     private protected Host Router => World.Hosts.First(host => host.HasRouter);
 
@@ -52,13 +52,13 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
     /// <summary>Starts the cluster's processes, without waiting until it is healthy.</summary>
     private protected void Launch(ClusterOptions options)
     {
-        _world = new ClusterWorld(options, new SimulationRandom(Seed), TraceLevel.Events);
+        _world = new ClusterSimulation(options, new SimulationRandom(Seed), TraceLevel.Events);
         _world.Logged += (host, line) => _log.Add((host, line));
         _world.Start();
     }
 
     /// <summary>Starts one more cluster, and waits until it is healthy. The methods that take a host work with its hosts, too.</summary>
-    private protected ClusterWorld StartAnother(ClusterOptions options)
+    private protected ClusterSimulation StartAnother(ClusterOptions options)
     {
         var cluster = World.AddSite(options, World.Random.Fork());
         cluster.Logged += (host, line) => _log.Add((host, line));
@@ -108,10 +108,10 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
     private protected void AwaitLog(Host host, string text) =>
         Await($"'{text}' in the log of {host}", () => _log.Exists(logged => logged.Host == host && logged.Line.Contains(text, StringComparison.Ordinal)));
 
-    private protected void AwaitOrder(ClusterWorld? cluster = null) => Assert.Null(new ConvergenceChecker(cluster ?? World).Await(PatienceMs));
+    private protected void AwaitOrder(ClusterSimulation? cluster = null) => Assert.Null(new ConvergenceChecker(cluster ?? World).Await(PatienceMs));
 
     /// <summary>Waits until all nodes know the cluster id. A handover fails between a node that has learned it and one that has not.</summary>
-    private protected void AwaitClusterId(ClusterWorld? cluster = null) =>
+    private protected void AwaitClusterId(ClusterSimulation? cluster = null) =>
         Await("the cluster id at all data nodes", () => (cluster ?? World).DataHosts.All(node => ClusterIds.IsId(Info(node, "replication", "cluster_id"))));
 
     /// <summary>Sends SIGKILL to the hosts' processes. They stay down until <see cref="Restart"/>.</summary>

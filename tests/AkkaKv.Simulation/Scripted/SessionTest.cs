@@ -38,7 +38,7 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
     private protected void Compare(ClusterOptions cluster, Disturbance disturbance, Action<ClusterDisturbances> begin, IEnumerable<int> seeds,
         Func<int, SessionOptions, List<SessionStep>> draw)
     {
-        using var single = new ClusterWorld(SingleNode with { HasPassword = cluster.HasPassword }, new SimulationRandom(1), TraceLevel.None);
+        using var single = new ClusterSimulation(SingleNode with { HasPassword = cluster.HasPassword }, new SimulationRandom(1), TraceLevel.None);
         single.Start();
         Assert.True(single.RunUntil(() => single.Monitoring.Masters.Any(), 30_000));
         Start(cluster);
@@ -78,7 +78,7 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
         Assert.True(cutShort <= sessions * 2 / 3, $"Only {sessions - cutShort} of {sessions} sessions were compared to their end.");
     }
 
-    private (SessionDifference? Difference, List<SessionStep> Played, int Requests) Play(ClusterWorld single, SessionOptions options, List<SessionStep> steps)
+    private (SessionDifference? Difference, List<SessionStep> Played, int Requests) Play(ClusterSimulation single, SessionOptions options, List<SessionStep> steps)
     {
         // Expiry times are compared, so both simulations need about the same time of day.
         single.Run(Math.Max(0, World.Queue.NowMs - single.Queue.NowMs));

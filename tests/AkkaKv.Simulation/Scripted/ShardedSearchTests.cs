@@ -58,7 +58,7 @@ public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTest(
         source.Hardware.ClockReadingNs = SlowClockReadingNs;
         RespValue? reply = null;
 
-        Connect(Router).Call(["FT.SEARCH", "idx", $"@position:[0 +inf]{SearchedDocuments.Ballast(4_000)}", "LIMIT", "0", "0", "DIALECT", "2"], PatienceMs,
+        Connect(Router).Call(["FT.SEARCH", "idx", $"@position:[0 +inf]{DocumentSearchWorkload.Ballast(4_000)}", "LIMIT", "0", "0", "DIALECT", "2"], PatienceMs,
             answer => reply = answer);
         Move(source, target, "0", "4000");
 

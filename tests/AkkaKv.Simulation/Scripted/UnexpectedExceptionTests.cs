@@ -39,7 +39,7 @@ public sealed class UnexpectedExceptionTests(ITestOutputHelper output) : Scripte
         Assert.Equal("PONG", Ask(host, "PING"));
     }
 
-    private static void BreakOneSocket(Host host, Func<TcpEnd, bool> isChosen)
+    private static void BreakOneSocket(Host host, Func<SimulatedTcpEndpoint, bool> isChosen)
     {
         var count = 0;
         host.Process!.Network.IsDefective = end => isChosen(end) && ++count == 1;

@@ -6,7 +6,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Simulation.Sessions;
 
 /// <summary>Operator actions and failures that hit a cluster repeatedly while sessions run.</summary>
-internal sealed class ClusterDisturbances(ClusterWorld world)
+internal sealed class ClusterDisturbances(ClusterSimulation world)
 {
     private const long DownMs = 2_500;
 

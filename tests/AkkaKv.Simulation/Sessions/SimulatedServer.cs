@@ -5,7 +5,7 @@ using AkkaKv.Simulation.Links;
 namespace AkkaKv.Simulation.Sessions;
 
 /// <summary>A simulated host's port, as a server for differential test sessions. The simulation advances only while a session waits for the server.</summary>
-internal sealed class SimulatedServer(ClusterWorld world, Host host, int port) : ISessionServer
+internal sealed class SimulatedServer(ClusterSimulation world, Host host, int port) : ISessionServer
 {
     private const long PatienceUs = 30_000_000;
     private const long PauseUs = 400;
@@ -14,8 +14,8 @@ internal sealed class SimulatedServer(ClusterWorld world, Host host, int port) :
 
     public ISessionSocket Connect()
     {
-        TcpEnd? end = null;
-        world.Fabric.Connect(ClusterWorld.ClientHost, host.Address, port, PatienceUs, (made, _) => (end, _hasNews) = (made, true));
+        SimulatedTcpEndpoint? end = null;
+        world.Fabric.Connect(ClusterSimulation.ClientHost, host.Address, port, PatienceUs, (made, _) => (end, _hasNews) = (made, true));
         Assert.True(Await(() => end is not null), $"{host} accepts no connection");
         end!.Changed += () => _hasNews = true;
         return new SimulatedSessionSocket(end);
@@ -54,7 +54,7 @@ internal sealed class SimulatedServer(ClusterWorld world, Host host, int port) :
         world.Run(0);
     }
 
-    private sealed class SimulatedSessionSocket(TcpEnd end) : ISessionSocket
+    private sealed class SimulatedSessionSocket(SimulatedTcpEndpoint end) : ISessionSocket
     {
         public void Send(ReadOnlySpan<byte> bytes) => end.Write(bytes);
 

@@ -17,7 +17,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     private readonly ReferenceEngine _reference = new(target.UnixStartMs, options.RedisVersion);
     private readonly HashSet<string> _coldKeys = [];
     private readonly Dictionary<ModuleKind, long> _moduleWrites = options.ModuleKinds.ToDictionary(kind => kind, _ => 0L);
-    private readonly List<SearchedDocuments> _searched = [];
+    private readonly List<DocumentSearchWorkload> _searched = [];
 
     /// <summary>The number of writes that were acknowledged.</summary>
     public long Acknowledged => _context.Acknowledged;
@@ -52,7 +52,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
         foreach (var kind in options.ModuleKinds)
         {
             var client = new SequentialClient(_context, _reference, random.Fork(), kind.ToString().ToLowerInvariant(),
-                ModuleShapes.Of(kind))
+                ModuleWritePatterns.Of(kind))
             { GroupLengthMax = 80 };
             client.Wrote += () => _moduleWrites[kind]++;
             client.Start(ModulePauseMs);
@@ -98,18 +98,18 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
         switch (kind)
         {
             case WorkloadKind.LargeValues:
-                new SequentialClient(_context, _reference, chance, "large-values", DataShapes.LargeValue) { GroupLengthMax = 10, ReadShare = 0.2 }.Start(3000);
+                new SequentialClient(_context, _reference, chance, "large-values", CoreWritePatterns.LargeValue) { GroupLengthMax = 10, ReadShare = 0.2 }.Start(3000);
                 break;
             case WorkloadKind.LargeCollections:
                 new SequentialClient(_context, _reference, chance, "large-collections",
-                    DataShapes.LargeCollections)
+                    CoreWritePatterns.LargeCollections)
                 { GroupLengthMax = 12, ReadShare = 0.1 }.Start(1800);
                 break;
             case WorkloadKind.HugeStream:
-                new SequentialClient(_context, _reference, chance, "huge-stream", DataShapes.HugeStream) { GroupLengthMax = 1, GroupsMax = 1 }.Start(1000);
+                new SequentialClient(_context, _reference, chance, "huge-stream", CoreWritePatterns.HugeStream) { GroupLengthMax = 1, GroupsMax = 1 }.Start(1000);
                 break;
             case WorkloadKind.Cache:
-                var entry = DataShapes.CacheEntry((int)(options.CacheBytes * CachePauseMs / 60_000));
+                var entry = CoreWritePatterns.CacheEntry((int)(options.CacheBytes * CachePauseMs / 60_000));
                 new SequentialClient(_context, _reference, chance, "cache", entry) { GroupLengthMax = 2, ReadShare = 0.3, RevisitShare = 0.2 }.Start(
                     CachePauseMs);
                 break;
@@ -168,7 +168,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
 
     private void StartColdKeys(SimulationRandom chance, bool hasSubscriber)
     {
-        var writer = new SequentialClient(_context, _reference, chance, "cold", DataShapes.Cold) { GroupLengthMax = 1, RevisitShare = 0 };
+        var writer = new SequentialClient(_context, _reference, chance, "cold", CoreWritePatterns.Cold) { GroupLengthMax = 1, RevisitShare = 0 };
         writer.Writing += write => _coldKeys.Add(write.Commands[0][1]);
         writer.Start(400);
         if (!hasSubscriber)
@@ -181,20 +181,20 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
         subscriber.Start();
     }
 
-    private DataShape[] ShapesOf(WorkloadKind kind) => kind switch
+    private KeyGroupWritePattern[] ShapesOf(WorkloadKind kind) => kind switch
     {
-        WorkloadKind.Strings when options.HasNewerCommands => [NewerCommandShapes.Counter, NewerCommandShapes.Texts, DataShapes.Text],
-        WorkloadKind.Hashes when options.HasNewerCommands => [NewerCommandShapes.Hash],
-        WorkloadKind.Streams when options.HasNewerCommands => [NewerCommandShapes.Stream],
-        WorkloadKind.Strings => [DataShapes.Counter, DataShapes.Text],
-        WorkloadKind.Hashes => [DataShapes.Hash],
-        WorkloadKind.Lists => [DataShapes.Lists],
-        WorkloadKind.Sets => [DataShapes.Sets],
-        WorkloadKind.SortedSets => [DataShapes.SortedSet],
-        WorkloadKind.Streams => [DataShapes.Stream],
-        WorkloadKind.Transactions => [DataShapes.Transactions],
-        WorkloadKind.Scripts => [DataShapes.Scripts],
-        WorkloadKind.UndeclaredKeys => [DataShapes.UndeclaredKey],
+        WorkloadKind.Strings when options.HasNewerCommands => [NewerCommandWritePatterns.Counter, NewerCommandWritePatterns.Texts, CoreWritePatterns.Text],
+        WorkloadKind.Hashes when options.HasNewerCommands => [NewerCommandWritePatterns.Hash],
+        WorkloadKind.Streams when options.HasNewerCommands => [NewerCommandWritePatterns.Stream],
+        WorkloadKind.Strings => [CoreWritePatterns.Counter, CoreWritePatterns.Text],
+        WorkloadKind.Hashes => [CoreWritePatterns.Hash],
+        WorkloadKind.Lists => [CoreWritePatterns.Lists],
+        WorkloadKind.Sets => [CoreWritePatterns.Sets],
+        WorkloadKind.SortedSets => [CoreWritePatterns.SortedSet],
+        WorkloadKind.Streams => [CoreWritePatterns.Stream],
+        WorkloadKind.Transactions => [CoreWritePatterns.Transactions],
+        WorkloadKind.Scripts => [CoreWritePatterns.Scripts],
+        WorkloadKind.UndeclaredKeys => [CoreWritePatterns.UndeclaredKey],
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 }

@@ -60,9 +60,9 @@ public sealed class CopyDigestTests
         Assert.All(commands.Split(';'), command => Assert.False(node.Do(command.Split(' ')).IsError));
         var file = new OutputBuffer();
         using var snapshot = node.Store.TryBeginSnapshot(false)!;
-        Assert.True(new StoreDump(snapshot, file, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, Replication: null)).Continue(1 << 20));
+        Assert.True(new StoreRdbWriter(snapshot, file, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, Replication: null)).Continue(1 << 20));
         var digests = new SlotDigests();
-        using var sink = new DigestSink(digests, slots ?? SlotSet.All, expiredAtMs: node.NowMs + 10);
+        using var sink = new SnapshotDigestSink(digests, slots ?? SlotSet.All, expiredAtMs: node.NowMs + 10);
         var reader = new RdbReader(sink);
         reader.Feed(file.ToArray());
         reader.Complete();

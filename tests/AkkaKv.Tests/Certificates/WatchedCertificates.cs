@@ -16,7 +16,7 @@ namespace AkkaKv.Tests.Certificates;
 internal sealed class WatchedCertificates : ILog, IDisposable
 {
     private readonly TestDirectory _directory = new();
-    private readonly SteppedMachine _machine = new() { MonotonicMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() };
+    private readonly ManualClockAndWorkers _machine = new() { MonotonicMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() };
     private readonly CertificateReloader _reloader;
 
     public WatchedCertificates(TestAuthority authority, bool startsWithoutTls = false)

@@ -225,7 +225,7 @@ public sealed class MemoryReportTests : IDisposable
         long measured = (GC.GetAllocatedBytesForCurrentThread() - before) / count;
         string line = _node.Do("CLIENT", "LIST").Text.Split('\n')[0];
         long shown = long.Parse(line.Split("tot-mem=")[1].Split(' ')[0], CultureInfo.InvariantCulture);
-        ConnectionBuffers buffers = host.Buffers;
+        ConnectionBufferSizes buffers = host.Buffers;
         long fixedCost = shown - buffers.Received - buffers.ReceiveFree - buffers.Unsent;
         Assert.InRange(measured, fixedCost / 2, fixedCost);
     }

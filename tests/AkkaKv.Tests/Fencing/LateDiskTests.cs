@@ -11,17 +11,17 @@ namespace AkkaKv.Tests.Fencing;
 /// <summary>Which leases a sentinel grants while it cannot write its state.</summary>
 public sealed class LateDiskTests : IMailbox
 {
-    private static readonly LeaseRequest First = new("mymaster", "a", 1, 77, MonitorProbe.Master, IsDirect: true) { Epoch = 1 };
+    private static readonly LeaseRequest First = new("mymaster", "a", 1, 77, MonitorTestDriver.Master, IsDirect: true) { Epoch = 1 };
 
     private readonly List<LeaseGrant> _grants = [];
     private readonly Queue<PersistState> _writes = new();
-    private readonly MonitorDriver _driver;
+    private readonly MasterMonitorDriver _driver;
 
     public LateDiskTests()
     {
-        var monitor = new MonitorProbe(restored: new MasterState("mymaster", MonitorProbe.Master, 0, 0, "", 0, [], [], null)).Monitor;
+        var monitor = new MonitorTestDriver(restored: new MasterState("mymaster", MonitorTestDriver.Master, 0, 0, "", 0, [], [], null)).Monitor;
         var links = new MonitorLinks(this, DispatchProxy.Create<INetwork, IdleProxy>(), tls: null, new TrafficCounters());
-        _driver = new MonitorDriver(monitor, links, this, () => 0, DispatchProxy.Create<ITurnScheduler, IdleProxy>(), new SteppedMachine());
+        _driver = new MasterMonitorDriver(monitor, links, this, () => 0, DispatchProxy.Create<IActorWorkScheduler, IdleProxy>(), new ManualClockAndWorkers());
         Ask(First);
         FinishWrites();
         Assert.Single(_grants);

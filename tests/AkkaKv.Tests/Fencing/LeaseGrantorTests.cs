@@ -12,9 +12,9 @@ public class LeaseGrantorTests
     [Fact]
     public void The_master_gets_a_lease_that_is_over_when_its_silence_counts_as_down()
     {
-        var probe = new MonitorProbe().Connect();
+        var probe = new MonitorTestDriver().Connect();
 
-        Ask(probe, "a", MonitorProbe.Master);
+        Ask(probe, "a", MonitorTestDriver.Master);
 
         var grant = Assert.Single(Grants(probe));
         Assert.Equal(("a", 800, 1), (grant.RunId, grant.LengthMs, grant.Needed));
@@ -23,7 +23,7 @@ public class LeaseGrantorTests
     [Fact]
     public void A_node_that_is_not_the_master_gets_none()
     {
-        var probe = new MonitorProbe().Connect();
+        var probe = new MonitorTestDriver().Connect();
 
         Ask(probe, "b", Replica);
 
@@ -33,11 +33,11 @@ public class LeaseGrantorTests
     [Fact]
     public void A_process_that_replaced_the_master_waits_for_the_end_of_its_lease()
     {
-        var probe = new MonitorProbe().Connect();
-        Ask(probe, "a", MonitorProbe.Master);
+        var probe = new MonitorTestDriver().Connect();
+        Ask(probe, "a", MonitorTestDriver.Master);
 
         probe.Pass(400);
-        Ask(probe, "b", MonitorProbe.Master);
+        Ask(probe, "b", MonitorTestDriver.Master);
         Assert.Single(Grants(probe));
 
         probe.Pong().Pass(300).Pong().Pass(99).Pong();
@@ -49,11 +49,11 @@ public class LeaseGrantorTests
     [Fact]
     public void A_successor_need_not_wait_when_the_lease_was_released()
     {
-        var probe = new MonitorProbe().Connect();
-        Ask(probe, "a", MonitorProbe.Master);
+        var probe = new MonitorTestDriver().Connect();
+        Ask(probe, "a", MonitorTestDriver.Master);
 
         probe.Feed(new LeaseMessageArrived(new LeaseReturned("mymaster", "a", 1)));
-        Ask(probe, "b", MonitorProbe.Master);
+        Ask(probe, "b", MonitorTestDriver.Master);
 
         Assert.Equal(["a", "b"], Grants(probe).Select(grant => grant.RunId));
     }
@@ -63,13 +63,13 @@ public class LeaseGrantorTests
     [InlineData(false, false)]
     public void A_successor_need_not_wait_when_the_process_is_proven_dead_over_a_direct_connection(bool isDirect, bool isFree)
     {
-        var probe = new MonitorProbe().Connect();
-        Ask(probe, "a", MonitorProbe.Master, isDirect);
+        var probe = new MonitorTestDriver().Connect();
+        Ask(probe, "a", MonitorTestDriver.Master, isDirect);
 
         probe.Pass(1).Feed(new LinkLost(probe.LastLink, LinkFailure.Reset)).Pass(1);
         probe.Feed(new LinkLost(probe.LastLink, LinkFailure.Refused)).Pass(100);
         probe.Feed(new LinkOpened(probe.LastLink)).Pong();
-        Ask(probe, "b", MonitorProbe.Master);
+        Ask(probe, "b", MonitorTestDriver.Master);
 
         Assert.Equal(isFree, Grants(probe).Exists(grant => grant.RunId == "b"));
     }
@@ -77,8 +77,8 @@ public class LeaseGrantorTests
     [Fact]
     public void With_a_quorum_a_refused_connection_does_not_end_the_promise_because_a_firewall_may_have_refused_it()
     {
-        var probe = new MonitorProbe(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), Remembered()).Connect();
-        probe.Feed(new LeaseMessageArrived(new LeaseRequest("mymaster", "a", 1, 77, MonitorProbe.Master, IsDirect: true) { Epoch = 1 }));
+        var probe = new MonitorTestDriver(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), Remembered()).Connect();
+        probe.Feed(new LeaseMessageArrived(new LeaseRequest("mymaster", "a", 1, 77, MonitorTestDriver.Master, IsDirect: true) { Epoch = 1 }));
         Assert.Equal(800, Assert.Single(Grants(probe)).LengthMs);
 
         probe.Pass(1).Feed(new LinkLost(probe.LastLink, LinkFailure.Reset)).Pass(1);
@@ -92,13 +92,13 @@ public class LeaseGrantorTests
     [Fact]
     public void A_connection_that_was_refused_before_the_process_was_there_proves_nothing_about_it()
     {
-        var probe = new MonitorProbe(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), Remembered()).Connect();
-        Ask(probe, "a", MonitorProbe.Master);
+        var probe = new MonitorTestDriver(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), Remembered()).Connect();
+        Ask(probe, "a", MonitorTestDriver.Master);
         probe.Pass(10).Feed(new LinkLost(probe.LastLink, LinkFailure.Reset)).Pass(1);
         var attempt = probe.LastLink;
         probe.Feed(new LeaseMessageArrived(new LeaseReturned("mymaster", "a", 1)));
 
-        Ask(probe, "b", MonitorProbe.Master);
+        Ask(probe, "b", MonitorTestDriver.Master);
         Assert.Equal("b", Grants(probe)[^1].RunId);
         probe.Pass(5).Feed(new LinkLost(attempt, LinkFailure.Refused)).Pass(1);
         probe.Feed(new PeerMessageArrived(new VoteRequest("mymaster", "s2", 5, 0)));
@@ -109,18 +109,18 @@ public class LeaseGrantorTests
     [Fact]
     public void A_granted_lease_keeps_its_length_when_down_after_is_lowered()
     {
-        var probe = new MonitorProbe().Connect();
-        Ask(probe, "a", MonitorProbe.Master);
+        var probe = new MonitorTestDriver().Connect();
+        Ask(probe, "a", MonitorTestDriver.Master);
 
         probe.Feed(new SettingsChanged(probe.Monitor.Settings with { DownAfterMs = 300 }, "down-after-milliseconds", "300"));
         probe.Pass(100).Pong();
-        Ask(probe, "a", MonitorProbe.Master);
+        Ask(probe, "a", MonitorTestDriver.Master);
         probe.Pass(200).Pong().Pass(200).Pong();
-        Ask(probe, "b", MonitorProbe.Master);
+        Ask(probe, "b", MonitorTestDriver.Master);
         Assert.DoesNotContain(Grants(probe), grant => grant.RunId == "b");
 
         probe.Pass(200).Pong().Pass(99).Pong();
-        Ask(probe, "b", MonitorProbe.Master);
+        Ask(probe, "b", MonitorTestDriver.Master);
         Assert.DoesNotContain(Grants(probe), grant => grant.RunId == "b");
         probe.Pass(2);
         Assert.Contains(Grants(probe), grant => grant.RunId == "b");
@@ -129,9 +129,9 @@ public class LeaseGrantorTests
     [Fact]
     public void A_vote_for_another_master_waits_for_the_end_of_the_lease()
     {
-        var probe = new MonitorProbe(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), Remembered());
+        var probe = new MonitorTestDriver(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), Remembered());
         probe.Connect();
-        Ask(probe, "a", MonitorProbe.Master);
+        Ask(probe, "a", MonitorTestDriver.Master);
         probe.Pass(700).Pong();
 
         probe.Feed(new PeerMessageArrived(new VoteRequest("mymaster", "s2", 5, 0)));
@@ -144,9 +144,9 @@ public class LeaseGrantorTests
     [Fact]
     public void A_vote_for_a_manual_failover_does_not_wait_for_the_lease()
     {
-        var probe = new MonitorProbe(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), Remembered());
+        var probe = new MonitorTestDriver(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), Remembered());
         probe.Connect();
-        Ask(probe, "a", MonitorProbe.Master);
+        Ask(probe, "a", MonitorTestDriver.Master);
 
         probe.Feed(new PeerMessageArrived(new VoteRequest("mymaster", "s2", 5, 0) { SparesLease = true }));
 
@@ -156,30 +156,30 @@ public class LeaseGrantorTests
     [Fact]
     public void While_another_node_is_being_made_the_master_only_the_process_that_had_the_lease_keeps_it()
     {
-        var probe = new MonitorProbe(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), Remembered());
+        var probe = new MonitorTestDriver(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), Remembered());
         probe.Connect();
-        Ask(probe, "a", MonitorProbe.Master);
+        Ask(probe, "a", MonitorTestDriver.Master);
         Lead(probe, "s2", epoch: 1, successor: Replica);
 
-        Ask(probe, "a", MonitorProbe.Master);
+        Ask(probe, "a", MonitorTestDriver.Master);
         Assert.Equal(["a", "a"], Grants(probe).Select(grant => grant.RunId));
         probe.Feed(new LeaseMessageArrived(new LeaseReturned("mymaster", "a", 1)));
-        Ask(probe, "restarted", MonitorProbe.Master);
+        Ask(probe, "restarted", MonitorTestDriver.Master);
         Assert.Equal(["a", "a"], Grants(probe).Select(grant => grant.RunId));
 
-        probe.Feed(new PeerMessageArrived(Hello("s2", MonitorProbe.Master, 0))).Pass(500);
-        Ask(probe, "restarted", MonitorProbe.Master);
+        probe.Feed(new PeerMessageArrived(Hello("s2", MonitorTestDriver.Master, 0))).Pass(500);
+        Ask(probe, "restarted", MonitorTestDriver.Master);
         Assert.Equal("restarted", Grants(probe)[^1].RunId);
     }
 
     [Fact]
     public void A_sentinel_that_does_not_know_the_end_of_an_election_may_have_promised_itself_to_the_winner()
     {
-        var probe = new MonitorProbe(
+        var probe = new MonitorTestDriver(
             voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: Remembered() with { CurrentEpoch = 4, Leader = "s2", LeaderEpoch = 4 });
         probe.Connect();
 
-        Ask(probe, "a", MonitorProbe.Master);
+        Ask(probe, "a", MonitorTestDriver.Master);
 
         Assert.Empty(Grants(probe));
     }
@@ -187,7 +187,7 @@ public class LeaseGrantorTests
     [Fact]
     public void A_sentinel_that_restarts_may_have_promised_itself_to_the_master_and_gives_a_successor_nothing_until_that_is_over()
     {
-        var probe = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: Remembered());
+        var probe = new MonitorTestDriver(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: Remembered());
         probe.Connect();
         Lead(probe, "s2", epoch: 1, successor: Replica);
 
@@ -207,15 +207,15 @@ public class LeaseGrantorTests
     [Fact]
     public void State_persisted_while_another_node_has_the_lease_records_that_lease()
     {
-        var probe = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: Remembered());
+        var probe = new MonitorTestDriver(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: Remembered());
         probe.Connect();
-        Ask(probe, "a", MonitorProbe.Master);
+        Ask(probe, "a", MonitorTestDriver.Master);
 
         probe.Feed(new PeerMessageArrived(Hello("s2", Replica, configEpoch: 1)));
         var restored = probe.Effects.OfType<PersistMasterState>().Last().State;
         Assert.True(restored.HasPromisedElsewhere);
 
-        var restarted = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: restored);
+        var restarted = new MonitorTestDriver(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: restored);
         restarted.Connect();
         Ask(restarted, "b", Replica);
         Assert.Empty(Grants(restarted));
@@ -230,11 +230,11 @@ public class LeaseGrantorTests
     public void A_sentinel_that_restarts_twice_within_a_lease_still_knows_of_it(bool isKnown)
     {
         var before = isKnown ? Remembered() : Remembered() with { HasPromisedElsewhere = true };
-        var restarted = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: before);
+        var restarted = new MonitorTestDriver(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: before);
         restarted.Connect().Feed(new PeerMessageArrived(Hello("s2", Replica, configEpoch: 1)));
         var written = restarted.Effects.OfType<PersistMasterState>().Last().State;
 
-        var again = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: written);
+        var again = new MonitorTestDriver(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: written);
         again.Connect();
         Ask(again, "b", Replica);
         Assert.Empty(Grants(again));
@@ -252,10 +252,10 @@ public class LeaseGrantorTests
     [Fact]
     public void A_sentinel_that_restarts_does_not_give_an_epoch_to_a_second_master()
     {
-        var request = new LeaseRequest("mymaster", "a", 1, 77, MonitorProbe.Master, IsDirect: true) { Epoch = 3 };
-        var probe = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: Remembered());
+        var request = new LeaseRequest("mymaster", "a", 1, 77, MonitorTestDriver.Master, IsDirect: true) { Epoch = 3 };
+        var probe = new MonitorTestDriver(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: Remembered());
         probe.Connect().Feed(new LeaseMessageArrived(request));
-        var restarted = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: probe.Effects.OfType<PersistMasterState>().Last().State);
+        var restarted = new MonitorTestDriver(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: probe.Effects.OfType<PersistMasterState>().Last().State);
 
         restarted.Connect().Feed(new LeaseMessageArrived(request with { RunId = "b" }));
 
@@ -264,23 +264,23 @@ public class LeaseGrantorTests
     }
 
     /// <summary>A leader that has this sentinel's vote promotes that node.</summary>
-    private static void Lead(MonitorProbe probe, string leader, long epoch, HostPort successor)
+    private static void Lead(MonitorTestDriver probe, string leader, long epoch, HostPort successor)
     {
         probe.Feed(new PeerMessageArrived(new VoteRequest("mymaster", leader, epoch, 0) { SparesLease = true }));
         probe.Feed(
-            new PeerMessageArrived(Hello(leader, MonitorProbe.Master, 0) with { Phase = FailoverPhase.Leading, FailoverEpoch = epoch, Successor = successor }));
+            new PeerMessageArrived(Hello(leader, MonitorTestDriver.Master, 0) with { Phase = FailoverPhase.Leading, FailoverEpoch = epoch, Successor = successor }));
     }
 
     private static SentinelHello Hello(string sender, HostPort master, long configEpoch) => new(
         "mymaster", sender, new HostPort("127.0.0.1", 26_379), configEpoch, master, configEpoch, false, "", 0, FailoverPhase.None, 0);
 
-    private static MasterState Remembered() => new("mymaster", MonitorProbe.Master, 0, 0, "", 0, [], [], null);
+    private static MasterState Remembered() => new("mymaster", MonitorTestDriver.Master, 0, 0, "", 0, [], [], null);
 
-    private static void Ask(MonitorProbe probe, string runId, HostPort address, bool isDirect = true) =>
+    private static void Ask(MonitorTestDriver probe, string runId, HostPort address, bool isDirect = true) =>
         probe.Feed(new LeaseMessageArrived(new LeaseRequest("mymaster", runId, 1, 77, address, isDirect)));
 
-    private static List<LeaseGrant> Grants(MonitorProbe probe) => [.. probe.Effects.OfType<GrantLease>().Select(effect => effect.Grant)];
+    private static List<LeaseGrant> Grants(MonitorTestDriver probe) => [.. probe.Effects.OfType<GrantLease>().Select(effect => effect.Grant)];
 
-    private static List<VoteReply> Votes(MonitorProbe probe) =>
+    private static List<VoteReply> Votes(MonitorTestDriver probe) =>
         [.. probe.Effects.OfType<SendToPeerSentinel>().Select(tell => tell.Message).OfType<VoteReply>()];
 }

@@ -8,14 +8,14 @@ namespace AkkaKv.Tests.Fencing;
 /// <summary>Tests when a sentinel may vote for a failover before the lease that it granted to a master with a quorum has expired.</summary>
 public sealed class ProcessExitDetectorTests : IProcessLivenessBeacons
 {
-    private static readonly LeaseRequest Request = new("mymaster", "aaaa", 1, 77, MonitorProbe.Master, IsDirect: true) { Epoch = 1, Beacon = "first" };
+    private static readonly LeaseRequest Request = new("mymaster", "aaaa", 1, 77, MonitorTestDriver.Master, IsDirect: true) { Epoch = 1, Beacon = "first" };
 
-    private readonly MonitorProbe _probe;
+    private readonly MonitorTestDriver _probe;
     private ProcessLiveness _state = ProcessLiveness.Present;
     private int _probes;
 
-    public ProcessExitDetectorTests() => _probe = new MonitorProbe(
-        quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), new MasterState("mymaster", MonitorProbe.Master, 0, 0, "", 0, [], [], null), beacons: this).Connect();
+    public ProcessExitDetectorTests() => _probe = new MonitorTestDriver(
+        quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), new MasterState("mymaster", MonitorTestDriver.Master, 0, 0, "", 0, [], [], null), beacons: this).Connect();
 
     string IProcessLivenessBeacons.Own => "";
 
@@ -57,7 +57,7 @@ public sealed class ProcessExitDetectorTests : IProcessLivenessBeacons
         _state = ProcessLiveness.Absent;
         _probe.Feed(new LeaseMessageArrived(Request));
         _probe.Feed(new PeerMessageArrived(
-            new SentinelHello("mymaster", "s3", new HostPort("127.0.0.1", 26003), 0, MonitorProbe.Master, 0, true, "", 0, FailoverPhase.None,
+            new SentinelHello("mymaster", "s3", new HostPort("127.0.0.1", 26003), 0, MonitorTestDriver.Master, 0, true, "", 0, FailoverPhase.None,
                 0)
             { EndedRunId = ended }));
 

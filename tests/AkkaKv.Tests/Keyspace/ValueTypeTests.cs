@@ -169,7 +169,7 @@ public sealed class ValueTypeTests : IDisposable
             var digest = DataDigest.Of(_node.Store);
             var file = new OutputBuffer();
             using var snapshot = _node.Store.TryBeginSnapshot(inParts)!;
-            var dump = new StoreDump(snapshot, file, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, Replication: null));
+            var dump = new StoreRdbWriter(snapshot, file, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, Replication: null));
             do
             {
                 Add(type, size++);
@@ -195,7 +195,7 @@ public sealed class ValueTypeTests : IDisposable
             using var target = NodeOf("b", First, Begun);
             var connection = target.StartImport();
             using var snapshot = _node.Store.TryBeginSnapshot(inParts)!;
-            var dump = new SlotDump(snapshot, _ => true, _node.NowMs, SystemClock.Instance, SystemWorkers.Instance);
+            var dump = new SnapshotCommandDump(snapshot, _ => true, _node.NowMs, SystemClock.Instance, SystemWorkers.Instance);
             while (!dump.IsComplete)
             {
                 target.Send(connection, dump.WritePiece());

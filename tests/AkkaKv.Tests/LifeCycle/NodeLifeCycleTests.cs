@@ -30,7 +30,7 @@ public sealed class NodeLifeCycleTests
     {
         Serve(hasLease: true);
         _life.Signal(isInterrupt: false);
-        _parts.Answer("leave", LeaveVerdict.Go);
+        _parts.Answer("leave", NodeStopDecision.Go);
         _parts.Answer("find successor", true);
         _parts.Answer("hand over");
         _workers.Advance(TimeSpan.FromMilliseconds(499));
@@ -48,7 +48,7 @@ public sealed class NodeLifeCycleTests
     {
         Serve();
         _life.Signal(isInterrupt: false);
-        _parts.Answer("leave", LeaveVerdict.Go);
+        _parts.Answer("leave", NodeStopDecision.Go);
         _parts.Answer("save", "the disk is full");
         Assert.Equal("refused: the disk is full", _parts.Calls[^1]);
         _workers.Advance(TimeSpan.FromHours(1));
@@ -87,7 +87,7 @@ public sealed class NodeLifeCycleTests
     {
         Serve();
         _life.Signal(isInterrupt: false);
-        _parts.Answer("leave", LeaveVerdict.Go);
+        _parts.Answer("leave", NodeStopDecision.Go);
         _life.Stop();
         _parts.Answer("save", "the disk is full");
         Finish();
@@ -100,7 +100,7 @@ public sealed class NodeLifeCycleTests
         Serve();
         _life.Signal(isInterrupt: false);
         _life.Stop();
-        _parts.Answer("leave", LeaveVerdict.GoAndRelease);
+        _parts.Answer("leave", NodeStopDecision.GoAndRelease);
         Assert.Equal(new AssignmentChange(null), Finish().AssignmentChange);
     }
 
@@ -187,7 +187,7 @@ public sealed class NodeLifeCycleTests
         _parts.DrainTimeout = TimeSpan.FromSeconds(10);
         Serve();
         _life.Signal(isInterrupt: false);
-        _parts.Answer("leave", LeaveVerdict.Go);
+        _parts.Answer("leave", NodeStopDecision.Go);
         _parts.Answer("save", "the disk is full");
         Assert.Equal(NodeState.Serving, _life.State);
         Assert.DoesNotContain("drain", _parts.Calls);
@@ -199,7 +199,7 @@ public sealed class NodeLifeCycleTests
         _parts.DrainTimeout = TimeSpan.FromSeconds(10);
         Serve();
         _life.Signal(isInterrupt: false);
-        _parts.Answer("leave", LeaveVerdict.Go);
+        _parts.Answer("leave", NodeStopDecision.Go);
         _parts.Answer("save");
         Assert.Equal(NodeState.Draining, _life.State);
         _workers.Advance(TimeSpan.FromSeconds(1));

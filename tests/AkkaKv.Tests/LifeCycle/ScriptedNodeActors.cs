@@ -41,7 +41,7 @@ internal sealed class ScriptedNodeActors : INodeActors, IClusterActorSystem, INo
 
     public void WarmUp() => Calls.Add("warm up");
 
-    public void AskToLeave(Action<LeaveVerdict> answered) => Open("leave", verdict => answered((LeaveVerdict)verdict!));
+    public void AskToLeave(Action<NodeStopDecision> answered) => Open("leave", verdict => answered((NodeStopDecision)verdict!));
 
     public void FindSuccessor(Action<bool> answered) => Open("find successor", found => answered((bool)found!));
 

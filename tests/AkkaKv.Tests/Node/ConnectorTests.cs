@@ -17,7 +17,7 @@ public sealed class ConnectorTests
 
         // Nothing listens at the first address.
         IPAddress[] addresses = [IPAddress.Parse("127.0.0.2"), IPAddress.Loopback];
-        using var socket = await Connector.ConnectToAnyAsync(addresses, listener.LocalEndPoint.Port, CancellationToken.None).WaitAsync(Patience);
+        using var socket = await TcpConnector.ConnectToAnyAsync(addresses, listener.LocalEndPoint.Port, CancellationToken.None).WaitAsync(Patience);
         Assert.Equal(listener.LocalEndPoint, socket.RemoteEndPoint);
     }
 
@@ -26,7 +26,7 @@ public sealed class ConnectorTests
     {
         using var listener = new TcpAcceptor(new IPEndPoint(IPAddress.Loopback, 0), 10, accepted => accepted.Dispose());
         listener.Start();
-        using var connected = await Connector.ConnectAsync("localhost", listener.LocalEndPoint.Port).WaitAsync(Patience);
+        using var connected = await TcpConnector.ConnectAsync("localhost", listener.LocalEndPoint.Port).WaitAsync(Patience);
         Assert.Equal(listener.LocalEndPoint, connected.RemoteEndPoint);
     }
 
@@ -39,7 +39,7 @@ public sealed class ConnectorTests
             port = listener.LocalEndPoint.Port;
         }
 
-        var refused = await Assert.ThrowsAsync<ConnectException>(() => Connector.ConnectAsync("localhost", port).WaitAsync(Patience));
+        var refused = await Assert.ThrowsAsync<ConnectException>(() => TcpConnector.ConnectAsync("localhost", port).WaitAsync(Patience));
         Assert.Equal(SocketError.ConnectionRefused, refused.SocketErrorCode);
         Assert.StartsWith($"Connection refused: localhost:{port} (", refused.Message);
     }

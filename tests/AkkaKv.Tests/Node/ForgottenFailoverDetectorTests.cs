@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Node;
 
 public sealed class ForgottenFailoverDetectorTests
 {
-    private readonly SteppedMachine _clock = new();
+    private readonly ManualClockAndWorkers _clock = new();
 
     [Theory]
     [InlineData(1, 1_000, false)]

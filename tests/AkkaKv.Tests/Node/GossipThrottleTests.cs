@@ -11,7 +11,7 @@ public sealed class GossipThrottleTests
     [Fact]
     public async Task Members_are_checked_for_reachability_as_soon_as_the_failure_detector_misses_one()
     {
-        using var node = new NodeSystem(settings: """
+        using var node = new TestNodeActorSystem(settings: """
             akka.cluster.failure-detector { heartbeat-interval = 20ms, acceptable-heartbeat-pause = 0ms, min-std-deviation = 1ms }
             """);
         var cluster = Akka.Cluster.Cluster.Get(node.Sys);

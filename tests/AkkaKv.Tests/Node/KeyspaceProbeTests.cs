@@ -10,12 +10,12 @@ namespace AkkaKv.Tests.Node;
 public sealed class KeyspaceProbeTests : IMailbox, IDisposable
 {
     private readonly TestNode _node = new();
-    private readonly KeyspaceTurn _turn;
+    private readonly KeyspaceWorkContext _turn;
     private readonly KeyspaceProbe _probe;
 
     public KeyspaceProbeTests()
     {
-        _turn = new KeyspaceTurn(_node.Engine, new CommitGate(Machine.Real.Clock, quorum: null), fence: null, Machine.Real);
+        _turn = new KeyspaceWorkContext(_node.Engine, new CommitGate(Machine.Real.Clock, quorum: null), fence: null, Machine.Real);
         _probe = new KeyspaceProbe(this, new ManualWorkers());
         _turn.Begin();
         ((IKeyspaceWork)_probe).Execute(_turn);

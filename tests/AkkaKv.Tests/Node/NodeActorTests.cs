@@ -13,8 +13,8 @@ public sealed class NodeActorTests : IAsyncLifetime
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
-    private readonly NodeSystem _data = new(settings: "akka.cluster.roles = [data]");
-    private readonly NodeSystem _sentinel = new(settings: "akka.cluster.roles = [sentinel]");
+    private readonly TestNodeActorSystem _data = new(settings: "akka.cluster.roles = [data]");
+    private readonly TestNodeActorSystem _sentinel = new(settings: "akka.cluster.roles = [sentinel]");
     private IActorRef _dataNode = null!;
     private IActorRef _sentinelNode = null!;
 
@@ -44,7 +44,7 @@ public sealed class NodeActorTests : IAsyncLifetime
     [Fact]
     public async Task A_router_without_a_slot_map_asks_the_sentinel_in_its_own_process()
     {
-        using var process = new NodeSystem(settings: "akka.cluster.roles = [sentinel, gateway]");
+        using var process = new TestNodeActorSystem(settings: "akka.cluster.roles = [sentinel, gateway]");
         var self = new NodeAnnouncement(["sentinel", "gateway"], "10.0.0.3", 26379, new string('c', 40), "") { ViewDigest = 0 };
 
         process.Sys.ActorOf(NodeActor.Props(Machine.Real, self, ActorRefs.Nobody, process.TestActor, process.CreateTestProbe().Ref), "node");

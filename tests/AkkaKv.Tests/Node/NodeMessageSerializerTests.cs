@@ -40,7 +40,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
         new OtherClusterNotice(7) { Rank = new ClusterRank(2, 7, "10.0.0.1:7000"), Uid = -5 },
         new QuorumNodesUpdate("shard1", "10.0.0.1:6379 10.0.0.2:6379"),
         new LeavePermissionRequest("10.0.0.1", 6379, "shard1", 1_200),
-        new LeavePermissionResponse(LeaveVerdict.GoAndRelease),
+        new LeavePermissionResponse(NodeStopDecision.GoAndRelease),
     ];
 
     [Theory]

@@ -31,8 +31,8 @@ public sealed class PublishWindowTests
     [Fact]
     public async Task A_node_that_keeps_up_gets_more_than_the_bound()
     {
-        using var sender = new NodeSystem(settings: "akka.cluster.roles = [sentinel]");
-        using var receiver = new NodeSystem(settings: "akka.cluster.roles = [data]");
+        using var sender = new TestNodeActorSystem(settings: "akka.cluster.roles = [sentinel]");
+        using var receiver = new TestNodeActorSystem(settings: "akka.cluster.roles = [data]");
         Akka.Cluster.Cluster.Get(sender.Sys).Join(sender.Address);
         await Akka.Cluster.Cluster.Get(receiver.Sys).JoinAsync(sender.Address).WaitAsync(Deadline);
         var node = sender.Sys.ActorOf(NodeActor.Props(Machine.Real, new NodeAnnouncement(["sentinel"], "10.0.0.1", 1, "", ""), ActorRefs.Nobody,

@@ -14,17 +14,17 @@ using AkkaKv.Tests.Support;
 namespace AkkaKv.Tests.Node;
 
 /// <summary>Real connections and a real engine; the test is the socket thread and the keyspace's mailbox.</summary>
-public sealed class RequestRoundTests : ITurnRunner, IDisposable
+public sealed class RequestRoundTests : IKeyspaceWorkRunner, IDisposable
 {
     private const long LeaseEndMs = 5_000;
     private const string LeaseEnded = "-UNKNOWNOUTCOME The command was executed, but this master's lease ended before it could answer\r\n";
 
-    private readonly SteppedMachine _machine = new();
+    private readonly ManualClockAndWorkers _machine = new();
     private readonly TestNode _node = new();
     private readonly FakeEnvironment _outside = new();
     private readonly List<MemorySocket> _clients = [];
     private readonly ClientContext _context;
-    private readonly KeyspaceTurn _turn;
+    private readonly KeyspaceWorkContext _turn;
     private Action<int> _inTurn = _ => { };
     private int _turns;
 
@@ -32,9 +32,9 @@ public sealed class RequestRoundTests : ITurnRunner, IDisposable
     {
         var fence = new WriteFence(_machine);
         fence.Renew(term: 0, LeaseEndMs, LeaseEndMs, grants: 2, quorum: null, slotMap: 0);
-        _turn = new KeyspaceTurn(_node.Engine, new CommitGate(_machine, quorum: null), fence, _machine.Machine);
+        _turn = new KeyspaceWorkContext(_node.Engine, new CommitGate(_machine, quorum: null), fence, _machine.Machine);
         _context = new ClientContext(_outside, new FakeEnvironment(), new TrafficCounters(), new BusyScriptResponder(_machine), _machine, new ManualWorkers(),
-            new RequestRound(_outside, _outside));
+            new RequestBatchGroup(_outside, _outside));
     }
 
     private IEnumerable<string> Replies => _clients.Select(client => client.Sent.TrimEnd());
@@ -193,7 +193,7 @@ public sealed class RequestRoundTests : ITurnRunner, IDisposable
         Assert.Equal(1, _node.Do("LLEN", "jobs").Integer);
     }
 
-    bool ITurnRunner.Receive(object message)
+    bool IKeyspaceWorkRunner.Receive(object message)
     {
         _turn.Begin();
         _inTurn(++_turns);
@@ -202,7 +202,7 @@ public sealed class RequestRoundTests : ITurnRunner, IDisposable
         return true;
     }
 
-    void ITurnRunner.ReportDefect(Exception defect, object message) => Assert.Fail(defect.ToString());
+    void IKeyspaceWorkRunner.ReportDefect(Exception defect, object message) => Assert.Fail(defect.ToString());
 
     /// <summary>Each request comes from a new client, all in one round of the socket thread.</summary>
     private void Arrive(params string[] requests)
@@ -226,13 +226,13 @@ public sealed class RequestRoundTests : ITurnRunner, IDisposable
         var count = 0;
         for (; _outside.Messages.TryDequeue(out var message); count++)
         {
-            if (message is RequestRound round)
+            if (message is RequestBatchGroup round)
             {
                 round.Execute(_turn, this);
             }
             else
             {
-                ((ITurnRunner)this).Receive(message);
+                ((IKeyspaceWorkRunner)this).Receive(message);
             }
         }
 

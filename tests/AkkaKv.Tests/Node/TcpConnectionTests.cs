@@ -409,7 +409,7 @@ public sealed class TcpConnectionTests
         }
 
         /// <summary>
-        /// Does the same as <see cref="Connector"/>, but with the test's deadline: its own is short, and a busy test machine may stall for longer.
+        /// Does the same as <see cref="TcpConnector"/>, but with the test's deadline: its own is short, and a busy test machine may stall for longer.
         /// </summary>
         private static async Task<ConnectedSocket> SecureAsync(Socket socket)
         {

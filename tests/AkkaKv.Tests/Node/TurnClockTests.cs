@@ -20,7 +20,7 @@ public sealed class TurnClockTests
         using var store = new Store(databaseCount: 1, hashSeed: 0x5EED);
         var host = new ReplayHost(SystemClock.Instance);
         using var engine = new CommandEngine(store, new ServerSettings { LatencyMonitorThresholdMs = thresholdMs }, host, host, host, randomSeed: 1);
-        var clock = new KeyspaceTurnTimer(engine, SystemClock.Instance, SystemProcess.Instance);
+        var clock = new KeyspaceMessageTimer(engine, SystemClock.Instance, SystemProcess.Instance);
         clock.Begin();
         for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < Work;)
         {

@@ -19,17 +19,17 @@ public sealed class UnconfirmedReplyTests : IDisposable
 {
     private const string Unknown = $"-{CommitGate.UnknownOutcome}\r\n";
 
-    private readonly SteppedMachine _machine = new();
+    private readonly ManualClockAndWorkers _machine = new();
     private readonly TestNode _node = new();
     private readonly ControlledReplyQuorum _quorum = new();
     private readonly FakeKeyspaceMailbox _keyspace = new();
     private readonly BusyScriptResponder _desk;
-    private readonly KeyspaceTurn _turn;
+    private readonly KeyspaceWorkContext _turn;
 
     public UnconfirmedReplyTests()
     {
         _desk = new BusyScriptResponder(_machine);
-        _turn = new KeyspaceTurn(_node.Engine, new CommitGate(_machine, _quorum), fence: null, _machine.Machine);
+        _turn = new KeyspaceWorkContext(_node.Engine, new CommitGate(_machine, _quorum), fence: null, _machine.Machine);
     }
 
     public void Dispose() => _node.Dispose();
@@ -147,7 +147,7 @@ public sealed class UnconfirmedReplyTests : IDisposable
         var socket = new MemorySocket();
         var connection = new ClientConnection(socket, new ClientContext(
             _keyspace, new FakeKeyspaceMailbox(), new TrafficCounters(), _desk, _machine, new ManualWorkers(),
-            new RequestRound(_machine.Machine.Network, _keyspace)));
+            new RequestBatchGroup(_machine.Machine.Network, _keyspace)));
         InTurn(() => connection.Begin(_turn));
         socket.Arrive(requests);
         RunPosted();

@@ -19,7 +19,7 @@ public sealed class UpstreamClientTests : IDisposable
     private readonly TestNode _node = new();
     private readonly FakeEnvironment _outside = new();
     private readonly ReplicationController _replication;
-    private readonly KeyspaceTurn _turn;
+    private readonly KeyspaceWorkContext _turn;
 
     public UpstreamClientTests()
     {
@@ -28,7 +28,7 @@ public sealed class UpstreamClientTests : IDisposable
         var context = new ReplicationContext(() => _node.Engine, _outside, machine, _outside.Log);
         _replication = new ReplicationController(
             settings, _node.Settings, new TlsContext(new TlsSettings()), new TrafficCounters(), fence: null, context, _outside);
-        _turn = new KeyspaceTurn(_node.Engine, new(machine.Clock, quorum: null), fence: null, machine);
+        _turn = new KeyspaceWorkContext(_node.Engine, new(machine.Clock, quorum: null), fence: null, machine);
         _replication.Start();
         _replication.Release();
     }
@@ -133,7 +133,7 @@ public sealed class UpstreamClientTests : IDisposable
             return ToLink;
         }
 
-        public IReplicaMailbox StartReplica(string name, Func<ILinkActor, ReplicaFeeder> createCore) => throw new NotSupportedException();
+        public IReplicaMailbox StartReplica(string name, Func<ILinkActor, ReplicationStreamSender> createCore) => throw new NotSupportedException();
 
         public string? KeepAside(string reason) => null;
 

@@ -70,7 +70,7 @@ public sealed class HashSeedTests
     {
         var output = new ArrayBufferWriter<byte>();
         using var snapshot = store.TryBeginSnapshot()!;
-        var dump = new StoreDump(snapshot, output, Preamble);
+        var dump = new StoreRdbWriter(snapshot, output, Preamble);
         while (!dump.Continue(1 << 20))
         {
         }

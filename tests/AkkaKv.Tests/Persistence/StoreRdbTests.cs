@@ -165,7 +165,7 @@ public sealed class StoreRdbTests
     {
         using var snapshot = store.TryBeginSnapshot()!;
         var output = new OutputBuffer();
-        var dump = new StoreDump(snapshot, output, hasHistory ? Preamble : Preamble with { Replication = null }, RdbFormat.Stream with { Use = use });
+        var dump = new StoreRdbWriter(snapshot, output, hasHistory ? Preamble : Preamble with { Replication = null }, RdbFormat.Stream with { Use = use });
         var bytes = new ArrayBufferWriter<byte>();
         while (!dump.Continue(slice == long.MaxValue ? 1L << 40 : slice))
         {

@@ -40,7 +40,7 @@ public sealed class StoreTypesRdbTests
 
         var expected = DataDigest.Of(store);
         var output = new OutputBuffer();
-        var dump = new StoreDump(store.TryBeginSnapshot(inParts: true)!, output, Preamble, RdbFormat.Stream);
+        var dump = new StoreRdbWriter(store.TryBeginSnapshot(inParts: true)!, output, Preamble, RdbFormat.Stream);
         for (var i = 0; !dump.Continue(1); i++)
         {
             store[0].EditList(store[0].Find("list"u8)).Set(i * 37, "changed"u8);
@@ -235,7 +235,7 @@ public sealed class StoreTypesRdbTests
     {
         using var snapshot = store.TryBeginSnapshot(inParts)!;
         var output = new OutputBuffer();
-        var dump = new StoreDump(snapshot, output, Preamble, new RdbFormat(compress, Checksum: true, use));
+        var dump = new StoreRdbWriter(snapshot, output, Preamble, new RdbFormat(compress, Checksum: true, use));
         var bytes = new ArrayBufferWriter<byte>();
         bool isFinished;
         do

@@ -36,7 +36,7 @@ public sealed class StreamSnapshotTests
         var output = new OutputBuffer();
         using (var snapshot = store.TryBeginSnapshot(inParts: true)!)
         {
-            var dump = new StoreDump(snapshot, output, Preamble);
+            var dump = new StoreRdbWriter(snapshot, output, Preamble);
             var key = "stream"u8;
             var steps = 0;
             for (; !dump.Continue(1); steps++)

@@ -17,7 +17,7 @@ public sealed class LargeArraysTests
         }
 
         byte[][] arrays = [.. Enumerable.Range(1, 5).Select(number => Enumerable.Repeat((byte)number, Length).ToArray())];
-        LargeArrays.Release(arrays[2]);
+        LargeArrayPool.Release(arrays[2]);
         Assert.True(SpinWait.SpinUntil(() => Volatile.Read(ref arrays[2][Length / 2]) == 0, TimeSpan.FromSeconds(20)), "The memory is still there.");
         Assert.All([0, 1, 3, 4], index => Assert.True(arrays[index].AsSpan().IndexOfAnyExcept((byte)(index + 1)) < 0));
 
@@ -31,11 +31,11 @@ public sealed class LargeArraysTests
     [Fact]
     public void An_array_too_long_to_be_kept_is_emptied_and_handed_out_again_once()
     {
-        byte[] array = LargeArrays.Take(5 * Length);
-        LargeArrays.Release(array);
+        byte[] array = LargeArrayPool.Take(5 * Length);
+        LargeArrayPool.Release(array);
 
-        Assert.True(SpinWait.SpinUntil(() => LargeArrays.Take(array.Length) == array, TimeSpan.FromSeconds(10)));
-        Assert.NotSame(array, LargeArrays.Take(array.Length));
+        Assert.True(SpinWait.SpinUntil(() => LargeArrayPool.Take(array.Length) == array, TimeSpan.FromSeconds(10)));
+        Assert.NotSame(array, LargeArrayPool.Take(array.Length));
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class LargeArraysTests
     public void Small_arrays_are_left_alone()
     {
         byte[] small = [.. Enumerable.Repeat((byte)1, 16 * 1024)];
-        LargeArrays.Release(small);
+        LargeArrayPool.Release(small);
         Assert.Equal(1, small[^1]);
     }
 

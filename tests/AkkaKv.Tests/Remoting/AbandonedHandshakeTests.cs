@@ -20,8 +20,8 @@ public sealed class AbandonedHandshakeTests
     [InlineData(false, true)]
     public async Task A_node_hears_a_peer_again_that_has_abandoned_a_second_connection(bool calledFirst, bool isClosed)
     {
-        using var node = new NodeSystem();
-        using var peer = new NodeSystem();
+        using var node = new TestNodeActorSystem();
+        using var peer = new TestNodeActorSystem();
         node.Echo("echo");
         peer.Echo("echo");
         await (calledFirst ? node.At(peer, "echo") : peer.At(node, "echo")).Ask<string>("first", Deadline);
@@ -38,8 +38,8 @@ public sealed class AbandonedHandshakeTests
     [Fact]
     public async Task A_node_hears_a_peer_again_that_has_taken_a_call_which_the_node_abandoned()
     {
-        using var node = new NodeSystem();
-        using var peer = new NodeSystem();
+        using var node = new TestNodeActorSystem();
+        using var peer = new TestNodeActorSystem();
         peer.Echo("echo");
         peer.Sys.EventStream.Subscribe(peer.TestActor, typeof(AssociatedEvent));
 
@@ -54,8 +54,8 @@ public sealed class AbandonedHandshakeTests
     [Fact]
     public async Task A_second_call_to_a_node_closes_the_first()
     {
-        using var node = new NodeSystem();
-        using var peer = new NodeSystem(settings: "akka.remote.dot-netty.tcp.connection-timeout = 10m");
+        using var node = new TestNodeActorSystem();
+        using var peer = new TestNodeActorSystem(settings: "akka.remote.dot-netty.tcp.connection-timeout = 10m");
         var transport = new NodeTransport(node.Sys, node.Sys.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
         await transport.Listen();
         try
@@ -77,8 +77,8 @@ public sealed class AbandonedHandshakeTests
     [Fact]
     public async Task A_bare_acknowledgement_does_not_close_a_connection_that_is_no_longer_read()
     {
-        using var node = new NodeSystem(settings: "akka.remote.system-message-ack-piggyback-timeout = 100ms");
-        using var peer = new NodeSystem();
+        using var node = new TestNodeActorSystem(settings: "akka.remote.system-message-ack-piggyback-timeout = 100ms");
+        using var peer = new TestNodeActorSystem();
         peer.Echo("echo");
         await node.At(peer, "echo").Ask<string>("first", Deadline);
         using var second = await CallAsync(node, inTheNameOf: peer);
@@ -103,7 +103,7 @@ public sealed class AbandonedHandshakeTests
     [Fact]
     public async Task A_call_that_ends_right_behind_the_handshake_fails_at_once()
     {
-        using var node = new NodeSystem(settings: "akka.remote.dot-netty.tcp.connection-timeout = 10m");
+        using var node = new TestNodeActorSystem(settings: "akka.remote.dot-netty.tcp.connection-timeout = 10m");
         node.Sys.EventStream.Subscribe(node.TestActor, typeof(AssociationErrorEvent));
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -111,20 +111,20 @@ public sealed class AbandonedHandshakeTests
 
         node.Sys.ActorSelection(new RootActorPath(address) / "user" / "echo").Tell("first");
         using var stream = new CloseAfterHandshakeStream(await listener.AcceptSocketAsync());
-        await new NodeHandshake(NodeSystem.Secret, address.WithProtocol("tcp").ToString()).AnswerAsync(stream, objection: null, CancellationToken.None);
+        await new NodeHandshake(TestNodeActorSystem.Secret, address.WithProtocol("tcp").ToString()).AnswerAsync(stream, objection: null, CancellationToken.None);
 
         await node.ExpectMsgAsync<AssociationErrorEvent>(Deadline);
     }
 
     /// <summary>Opens a connection as the peer's Akka.Remote would, and waits until the node has taken it.</summary>
-    private static async Task<NetworkStream> CallAsync(NodeSystem node, NodeSystem inTheNameOf)
+    private static async Task<NetworkStream> CallAsync(TestNodeActorSystem node, TestNodeActorSystem inTheNameOf)
     {
         var events = node.CreateTestProbe();
         node.Sys.EventStream.Subscribe(events, typeof(AssociatedEvent));
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await socket.ConnectAsync(IPAddress.Loopback, node.Address.Port!.Value);
         var stream = new NetworkStream(socket, ownsSocket: true);
-        await new NodeHandshake(NodeSystem.Secret, inTheNameOf.Address.WithProtocol("tcp").ToString())
+        await new NodeHandshake(TestNodeActorSystem.Secret, inTheNameOf.Address.WithProtocol("tcp").ToString())
             .CallAsync(stream, node.Address.WithProtocol("tcp").ToString(), CancellationToken.None);
         await LengthPrefixedFrames.WriteAsync(stream, Greeting(inTheNameOf), CancellationToken.None);
         await events.FishForMessageAsync<AssociatedEvent>(associated => associated.IsInbound, Deadline);
@@ -132,7 +132,7 @@ public sealed class AbandonedHandshakeTests
     }
 
     /// <summary>Akka.Remote's ASSOCIATE, with the sender's address and uid.</summary>
-    private static byte[] Greeting(NodeSystem sender)
+    private static byte[] Greeting(TestNodeActorSystem sender)
     {
         using var origin = new MemoryStream();
         using (var fields = new CodedOutputStream(origin))

@@ -18,8 +18,8 @@ public sealed class HeartbeatLinkTests
     public async Task Heartbeats_come_to_bypass_remoting_and_never_overtake_its_messages()
     {
         // On the thread pool, remoting is sure to be slower than the heartbeat path.
-        using var a = new NodeSystem(settings: "akka.remote.use-dispatcher = akka.actor.default-dispatcher");
-        using var b = new NodeSystem();
+        using var a = new TestNodeActorSystem(settings: "akka.remote.use-dispatcher = akka.actor.default-dispatcher");
+        using var b = new TestNodeActorSystem();
         a.Forward("source");
         b.Forward("target");
         var source = await a.Sys.ActorSelection("/user/source").ResolveOne(Deadline);
@@ -51,7 +51,7 @@ public sealed class HeartbeatLinkTests
     [Fact]
     public async Task A_frame_that_is_malformed_or_meant_for_a_former_actor_costs_only_itself()
     {
-        using var node = new NodeSystem();
+        using var node = new TestNodeActorSystem();
         node.Forward("target");
         var actor = await node.Sys.ActorSelection("/user/target").ResolveOne(Deadline);
         var frames = new HeartbeatFrames((ExtendedActorSystem)node.Sys, node.Address);
@@ -72,7 +72,7 @@ public sealed class HeartbeatLinkTests
     [Fact]
     public async Task The_heartbeats_of_a_batch_leave_at_its_end_and_none_go_to_a_node_that_has_not_offered_to_take_them()
     {
-        using var node = new NodeSystem();
+        using var node = new TestNodeActorSystem();
         node.Forward("source");
         var source = await node.Sys.ActorSelection("/user/source").ResolveOne(Deadline);
         using var sent = new MemoryStream();
@@ -94,7 +94,7 @@ public sealed class HeartbeatLinkTests
     [Fact]
     public async Task A_connection_that_stays_open_while_remoting_gets_no_answer_is_closed()
     {
-        using var node = new NodeSystem();
+        using var node = new TestNodeActorSystem();
         using var deaf = new TcpListener(IPAddress.Loopback, 0);
         deaf.Start();
         using var near = new TcpClient();

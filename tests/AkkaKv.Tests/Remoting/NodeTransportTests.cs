@@ -16,7 +16,7 @@ public sealed class NodeTransportTests : IDisposable
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
-    private readonly List<NodeSystem> _systems = [];
+    private readonly List<TestNodeActorSystem> _systems = [];
 
     public void Dispose() => _systems.ForEach(system => system.Dispose());
 
@@ -87,7 +87,7 @@ public sealed class NodeTransportTests : IDisposable
     [Fact]
     public async Task After_a_rotation_the_old_secret_opens_no_link_and_open_links_stay()
     {
-        var secret = new RotatingSecret(NodeSystem.Secret);
+        var secret = new RotatingSecret(TestNodeActorSystem.Secret);
         var (node, early, late) = (Start(rotating: secret), Start(), Start());
         node.Echo("echo");
         Assert.Equal("before", await early.At(node, "echo").Ask<string>("before", Deadline));
@@ -216,9 +216,9 @@ public sealed class NodeTransportTests : IDisposable
     private static TlsSettings Tls(TestAuthority authority) =>
         new() { CertFile = authority.Node.CertFile, KeyFile = authority.Node.KeyFile, CaFile = authority.CaFile };
 
-    private NodeSystem Start(string settings = "", string secret = NodeSystem.Secret, TlsSettings? tls = null, int port = 0, RotatingSecret? rotating = null)
+    private TestNodeActorSystem Start(string settings = "", string secret = TestNodeActorSystem.Secret, TlsSettings? tls = null, int port = 0, RotatingSecret? rotating = null)
     {
-        var system = new NodeSystem(secret, settings, tls, port, rotating: rotating);
+        var system = new TestNodeActorSystem(secret, settings, tls, port, rotating: rotating);
         _systems.Add(system);
         return system;
     }

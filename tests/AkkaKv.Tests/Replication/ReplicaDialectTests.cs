@@ -18,8 +18,8 @@ public sealed class ReplicaDialectTests
     {
         var handshake = new ReplicaHandshake();
         handshake.Apply("capa"u8, Encoding.ASCII.GetBytes(ability));
-        Assert.Equal(oldest, ReplicaDialect.Guess(handshake, assumeNewest: false));
-        Assert.Equal(newest, ReplicaDialect.Guess(handshake, assumeNewest: true));
+        Assert.Equal(oldest, ReplicaCapabilityProbe.Guess(handshake, assumeNewest: false));
+        Assert.Equal(newest, ReplicaCapabilityProbe.Guess(handshake, assumeNewest: true));
     }
 
     [Theory]
@@ -35,7 +35,7 @@ public sealed class ReplicaDialectTests
             handshake.Apply("capa"u8, Encoding.ASCII.GetBytes(ability));
         }
 
-        Assert.Equal(expected, ReplicaDialect.Of(handshake));
+        Assert.Equal(expected, ReplicaCapabilityProbe.Of(handshake));
     }
 
     [Theory]
@@ -45,7 +45,7 @@ public sealed class ReplicaDialectTests
     [InlineData(Known, Unknown, Known, Dialect.Redis88)]
     public void A_Redis_gets_module_types_only_if_it_has_every_module(string streamState, string json, string bloom, Dialect expected) =>
         Assert.Equal(
-            expected, ReplicaDialect.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", Known, json, bloom }.Select(Encoding.ASCII.GetBytes)]));
+            expected, ReplicaCapabilityProbe.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", Known, json, bloom }.Select(Encoding.ASCII.GetBytes)]));
 
     [Theory]
     [InlineData(Unknown, Known, Unknown, Dialect.Redis80)]
@@ -54,7 +54,7 @@ public sealed class ReplicaDialectTests
     [InlineData(Known, Unknown, Unknown, Dialect.Redis74)]
     public void A_Redis_gets_vector_sets_only_if_it_knows_their_commands(string streamState, string vectors, string modules, Dialect expected) =>
         Assert.Equal(
-            expected, ReplicaDialect.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", vectors, modules, modules }.Select(Encoding.ASCII.GetBytes)]));
+            expected, ReplicaCapabilityProbe.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", vectors, modules, modules }.Select(Encoding.ASCII.GetBytes)]));
 
     [Theory]
     [InlineData("local s = server s.register_function('f', f)", true)]

@@ -4,7 +4,7 @@ namespace AkkaKv.Tests.Replication;
 
 public sealed class StreamMaintenanceTests
 {
-    private readonly StreamMaintenance _upkeep = new(pingPeriodMs: 10_000, backlogTtlMs: 60_000);
+    private readonly ReplicationStreamMaintenance _upkeep = new(pingPeriodMs: 10_000, backlogTtlMs: 60_000);
 
     [Fact]
     public void A_master_pings_its_replicas_each_period()

@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Replication;
 /// <summary>A test data node that consists only of the replication state machines. Its data is the list of commands that it executed or applied.</summary>
 internal sealed class TestNode
 {
-    private readonly List<TestDownlink> _downlinks = [];
+    private readonly List<TestMasterLinkEnd> _downlinks = [];
     private int _idsTaken;
     private long _linksTaken;
 
@@ -26,7 +26,7 @@ internal sealed class TestNode
 
     public ReplicaSettings ReplicaSettings { get; init; } = new();
 
-    public TestUplink? Uplink { get; private set; }
+    public TestReplicaLinkEnd? Uplink { get; private set; }
 
     public string Password { get; init; } = "";
 
@@ -63,7 +63,7 @@ internal sealed class TestNode
         Uplink?.Stop(now);
         History.Follow();
         var settings = new UpstreamSettings("127.0.0.1", 1, 6380, Password: password);
-        Uplink = new TestUplink(this, settings, () => master.Accept(), now);
+        Uplink = new TestReplicaLinkEnd(this, settings, () => master.Accept(), now);
     }
 
     public void Promote(long now)
@@ -109,7 +109,7 @@ internal sealed class TestNode
 
         var link = new TestLink { CutAfter = NextCutAfter };
         NextCutAfter = long.MaxValue;
-        _downlinks.Add(new TestDownlink(this, link, ++_linksTaken));
+        _downlinks.Add(new TestMasterLinkEnd(this, link, ++_linksTaken));
         return link;
     }
 

@@ -112,7 +112,7 @@ public sealed class ClientEndTests() : RouterTest(shards: 3)
     [Fact]
     public void Nothing_more_is_read_from_a_client_whose_requests_pile_up()
     {
-        World = new RouterWorld(limits: new RouterLimits { ParkBytesMax = 100 });
+        World = new RouterSimulation(limits: new RouterLimits { ParkBytesMax = 100 });
         SendUnanswered("INCR k");
         Client.Send("INCR k");
         Assert.NotEmpty(Client.Socket.ToRouter);
@@ -124,7 +124,7 @@ public sealed class ClientEndTests() : RouterTest(shards: 3)
     [Fact]
     public void Replies_that_wait_behind_a_stalled_shard_count_towards_the_limit()
     {
-        World = new RouterWorld(shards: 3, limits: new RouterLimits { ClientBytesMax = 300_000 });
+        World = new RouterSimulation(shards: 3, limits: new RouterLimits { ClientBytesMax = 300_000 });
         World[2].Ask("SETRANGE a 200000 x");
         SendUnanswered("GET b|GET a|GET a");
 

@@ -10,7 +10,7 @@ public sealed class ClientStateTests() : RouterTest(shards: 3)
     [InlineData(false)]
     public void Name_database_and_id_outlive_a_master(bool isTrusted)
     {
-        World = new RouterWorld(shards: 3, isTrusted);
+        World = new RouterSimulation(shards: 3, isTrusted);
         Assert.Equal("OK|OK|-ERR", Client.Ask("CLIENT SETNAME worker|SELECT 3|SELECT 99"));
         var id = Client.Ask("CLIENT ID");
         World.Fail();
@@ -74,7 +74,7 @@ public sealed class ClientStateTests() : RouterTest(shards: 3)
     [Fact]
     public void A_RESET_that_a_replaced_master_answers_holds_at_its_successor()
     {
-        World = new RouterWorld();
+        World = new RouterSimulation();
         var former = World.Master;
         Client.Ask("SELECT 3");
         SendUnanswered("RESET");
@@ -88,7 +88,7 @@ public sealed class ClientStateTests() : RouterTest(shards: 3)
     [Fact]
     public void A_SELECT_that_found_no_master_ends_the_connection()
     {
-        World = new RouterWorld();
+        World = new RouterSimulation();
         World.Master.Kill();
         Client.Send("SELECT 3");
         World.Pass(4_000);

@@ -12,7 +12,7 @@ public sealed class LostMasterTests() : RouterTest(shards: 1)
     [InlineData(true, "EVAL 'return 1' 0")]
     public void A_write_that_was_not_answered_is_never_sent_again(bool isTrusted, string write)
     {
-        World = new RouterWorld(isTrusted: isTrusted);
+        World = new RouterSimulation(isTrusted: isTrusted);
         SendUnanswered(write);
 
         Assert.Empty(World.Fail().Requests);

@@ -15,7 +15,7 @@ public sealed class RoutedLoginTests() : RouterTest(shards: 3)
     [InlineData(false, "AUTH reader pw|AUTH default|AUTH reader wrong")]
     public void The_last_accepted_login_holds_at_every_shard_and_master(bool isTrusted, string login)
     {
-        World = new RouterWorld(shards: 3, isTrusted);
+        World = new RouterSimulation(shards: 3, isTrusted);
         World.Configure(AddReader);
         Client.Ask($"EVAL 'return 1' 1 c|{login}");
         World.Fail(2);
@@ -28,7 +28,7 @@ public sealed class RoutedLoginTests() : RouterTest(shards: 3)
     [InlineData(false)]
     public void Nothing_is_sent_to_a_master_that_refuses_the_login(bool isTrusted)
     {
-        World = new RouterWorld(shards: 3, isTrusted);
+        World = new RouterSimulation(shards: 3, isTrusted);
         World.Master.Ask(AddReader);
         Client.Send("AUTH reader pw|SET a 1");
         World.Pass(300);

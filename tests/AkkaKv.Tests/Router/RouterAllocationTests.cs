@@ -10,7 +10,7 @@ public sealed class RouterAllocationTests
     [InlineData(3, true)]
     public void Plain_requests_allocate_nothing(int shards, bool sendsArrays)
     {
-        using var world = new RouterWorld(shards);
+        using var world = new RouterSimulation(shards);
         var client = world.Connect();
         client.SendsArrays = sendsArrays;
 

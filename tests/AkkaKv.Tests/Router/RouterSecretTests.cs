@@ -7,7 +7,7 @@ namespace AkkaKv.Tests.Router;
 /// <summary>Whether a master trusts the router while the cluster's secret changes.</summary>
 public sealed class RouterSecretTests : IDisposable
 {
-    private readonly RouterWorld _world = new();
+    private readonly RouterSimulation _world = new();
 
     public void Dispose() => _world.Dispose();
 

@@ -16,7 +16,7 @@ public sealed class RouterStatusTests() : RouterTest(shards: 1), IStatusSource
     [Fact]
     public void The_status_needs_the_right_to_INFO()
     {
-        World = new RouterWorld(status: this);
+        World = new RouterSimulation(status: this);
         World.Configure("ACL SETUSER app on >pw +get");
         World.Configure("CONFIG SET requirepass pw");
 
@@ -29,7 +29,7 @@ public sealed class RouterStatusTests() : RouterTest(shards: 1), IStatusSource
     [InlineData("ACL SETUSER default -info", "redacted")]
     public void Without_a_master_the_status_is_redacted_unless_no_login_was_needed(string setUp, string status)
     {
-        World = new RouterWorld(status: this);
+        World = new RouterSimulation(status: this);
         World.Configure(setUp);
         World.Connect().Ask("PING");
         World.Master.Kill();
@@ -43,7 +43,7 @@ public sealed class RouterStatusTests() : RouterTest(shards: 1), IStatusSource
     [InlineData(2, true)]
     public void A_router_is_not_ready_while_all_its_masters_refuse_everything(int shardCount, bool isReady)
     {
-        World = new RouterWorld(shardCount);
+        World = new RouterSimulation(shardCount);
         World.Master.Node.Engine.Shard.Refusal = QuorumAccessState.NoCertainty;
         Assert.Equal(isReady, Probe());
 

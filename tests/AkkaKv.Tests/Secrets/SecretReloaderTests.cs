@@ -17,7 +17,7 @@ public sealed class SecretReloaderTests : IDisposable
     private const string Previous = "/secret.previous";
 
     private readonly IDisk _disk = new SimulatedDisk(new SimulationRandom(1), () => DateTimeOffset.UnixEpoch).Mount();
-    private readonly SteppedMachine _machine = new();
+    private readonly ManualClockAndWorkers _machine = new();
     private readonly SecretFile _file = new("akkakv.cluster.secret", Current) { LengthMin = 3 };
     private readonly List<SecretPair> _changes = [];
     private readonly WarningLog _log = new();

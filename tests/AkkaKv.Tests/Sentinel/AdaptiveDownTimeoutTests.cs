@@ -9,7 +9,7 @@ public class AdaptiveDownTimeoutTests
     [Fact]
     public void Where_answers_come_in_time_silence_is_down_after_down_after()
     {
-        var probe = new MonitorProbe().Connect();
+        var probe = new MonitorTestDriver().Connect();
         Answer(probe, seconds: 60, lateMs: 20);
         Assert.Equal(1_000, probe.Monitor.SilenceMaxMs);
     }
@@ -17,7 +17,7 @@ public class AdaptiveDownTimeoutTests
     [Fact]
     public void Where_answers_are_often_late_a_longer_silence_is_tolerated()
     {
-        var probe = new MonitorProbe().Connect();
+        var probe = new MonitorTestDriver().Connect();
         Answer(probe, seconds: 10, lateMs: 700);
         Assert.InRange(probe.Monitor.SilenceMaxMs, 2_100, 2_400);
         probe.Pass(1_900);
@@ -27,7 +27,7 @@ public class AdaptiveDownTimeoutTests
     [Fact]
     public void One_pause_of_a_process_changes_nothing()
     {
-        var probe = new MonitorProbe().Connect();
+        var probe = new MonitorTestDriver().Connect();
         Answer(probe, seconds: 5, lateMs: 1);
         Answer(probe, seconds: 1, lateMs: 900);
         Answer(probe, seconds: 5, lateMs: 1);
@@ -37,7 +37,7 @@ public class AdaptiveDownTimeoutTests
     [Fact]
     public void After_a_minute_with_answers_in_time_the_bad_times_are_forgotten()
     {
-        var probe = new MonitorProbe().Connect();
+        var probe = new MonitorTestDriver().Connect();
         Answer(probe, seconds: 10, lateMs: 900);
         Answer(probe, seconds: 61, lateMs: 1);
         Assert.Equal(1_000, probe.Monitor.SilenceMaxMs);
@@ -46,13 +46,13 @@ public class AdaptiveDownTimeoutTests
     [Fact]
     public void The_down_timeout_never_exceeds_ten_seconds()
     {
-        var probe = new MonitorProbe(downAfterMs: 4_000).Connect();
+        var probe = new MonitorTestDriver(downAfterMs: 4_000).Connect();
         Answer(probe, seconds: 40, lateMs: 4_200);
         Assert.Equal(10_000, probe.Monitor.SilenceMaxMs);
     }
 
     /// <summary>Answers PINGs <paramref name="lateMs"/> late, for <paramref name="seconds"/> seconds.</summary>
-    private static void Answer(MonitorProbe probe, int seconds, long lateMs)
+    private static void Answer(MonitorTestDriver probe, int seconds, long lateMs)
     {
         for (var end = probe.Now + (seconds * 1_000); probe.Now < end;)
         {

@@ -11,7 +11,7 @@ public class BusyNodeTests
     [Fact]
     public void A_master_that_says_that_it_works_is_not_down_however_long_it_answers_nothing()
     {
-        var probe = new MonitorProbe().Connect();
+        var probe = new MonitorTestDriver().Connect();
         Work(probe, fromMs: 0, untilMs: 20_000);
         Assert.DoesNotContain(SdownMaster, probe.Events);
         Assert.Single(probe.Effects.OfType<OpenLink>());
@@ -20,7 +20,7 @@ public class BusyNodeTests
     [Fact]
     public void A_master_that_stops_reporting_being_busy_is_down_after_down_after()
     {
-        var probe = new MonitorProbe().Connect();
+        var probe = new MonitorTestDriver().Connect();
         Work(probe, fromMs: 0, untilMs: 5_000);
         probe.Pass(950);
         Assert.DoesNotContain(SdownMaster, probe.Events);
@@ -31,10 +31,10 @@ public class BusyNodeTests
     [Fact]
     public void A_busy_master_whose_signs_of_life_are_often_late_is_given_more_time()
     {
-        var probe = new MonitorProbe().Connect();
+        var probe = new MonitorTestDriver().Connect();
         for (var forMs = 600; forMs <= 6_000; forMs += 600)
         {
-            probe.Pass(600).Feed(new NodeBusyReported(MonitorProbe.Master, "", forMs));
+            probe.Pass(600).Feed(new NodeBusyReported(MonitorTestDriver.Master, "", forMs));
         }
 
         probe.Pass(1_500);
@@ -46,7 +46,7 @@ public class BusyNodeTests
     [Fact]
     public void A_master_that_is_busy_with_one_task_for_half_a_minute_is_stuck()
     {
-        var probe = new MonitorProbe().Connect();
+        var probe = new MonitorTestDriver().Connect();
         Work(probe, fromMs: 0, untilMs: 30_000);
         Assert.DoesNotContain(SdownMaster, probe.Events);
         Work(probe, fromMs: 30_000, untilMs: 32_000);
@@ -56,7 +56,7 @@ public class BusyNodeTests
     [Fact]
     public void A_process_that_is_gone_is_down_at_once_although_it_was_at_work()
     {
-        var probe = new MonitorProbe().Connect();
+        var probe = new MonitorTestDriver().Connect();
         Work(probe, fromMs: 0, untilMs: 2_000);
         probe.Feed(new LinkLost(probe.LastLink, LinkFailure.Reset)).Feed(new LinkLost(probe.LastLink, LinkFailure.Refused));
         Assert.Contains(SdownMaster, probe.Events);
@@ -65,10 +65,10 @@ public class BusyNodeTests
     [Fact]
     public void A_busy_report_of_an_earlier_process_does_not_excuse_the_current_one()
     {
-        var probe = new MonitorProbe().Connect();
+        var probe = new MonitorTestDriver().Connect();
         for (var i = 0; i < 30; i++)
         {
-            probe.Pass(50).Feed(new NodeBusyReported(MonitorProbe.Master, "bbbb", 100));
+            probe.Pass(50).Feed(new NodeBusyReported(MonitorTestDriver.Master, "bbbb", 100));
         }
 
         Assert.Contains(SdownMaster, probe.Events);
@@ -77,7 +77,7 @@ public class BusyNodeTests
     [Fact]
     public void A_master_whose_script_was_killed_gets_a_second_to_answer_before_it_is_replaced()
     {
-        var probe = new MonitorProbe().Connect();
+        var probe = new MonitorTestDriver().Connect();
         for (var i = 0; i < 14; i++)
         {
             probe.Pass(100).Pong("BUSY Redis is busy running a script.", ReplyKind.Error);
@@ -91,11 +91,11 @@ public class BusyNodeTests
         Assert.Contains(probe.Events, happened => happened.StartsWith("+try-failover", StringComparison.Ordinal));
     }
 
-    private static void Work(MonitorProbe probe, long fromMs, long untilMs)
+    private static void Work(MonitorTestDriver probe, long fromMs, long untilMs)
     {
         for (var forMs = fromMs; forMs < untilMs; forMs += 50)
         {
-            probe.Pass(50).Feed(new NodeBusyReported(MonitorProbe.Master, "aaaa", forMs + 50));
+            probe.Pass(50).Feed(new NodeBusyReported(MonitorTestDriver.Master, "aaaa", forMs + 50));
         }
     }
 }

@@ -15,7 +15,7 @@ public class DiscoveredSentinelsTests
     [Fact]
     public void Every_sentinel_that_greets_counts_for_the_majority_until_an_operator_resets_the_list()
     {
-        var world = new RedisSentinelProbe(voters: null).Settle();
+        var world = new RedisSentinelTestDriver(voters: null).Settle();
         Assert.Equal("OK 1 usable Sentinels. Quorum and failover authorization can be reached", Quorum(world));
         world.Feed(Greeting(Second, 26002)).Feed(Greeting(Third, 26003));
         Assert.Equal("OK 3 usable Sentinels. Quorum and failover authorization can be reached", Quorum(world));
@@ -28,7 +28,7 @@ public class DiscoveredSentinelsTests
     [Fact]
     public void A_sentinel_at_a_new_address_is_still_the_same()
     {
-        var world = new RedisSentinelProbe(voters: null).Settle().Feed(Greeting(Second, 26002)).Feed(Greeting(Second, 26005));
+        var world = new RedisSentinelTestDriver(voters: null).Settle().Feed(Greeting(Second, 26002)).Feed(Greeting(Second, 26005));
         Assert.Contains($"+sentinel-address-switch master {Master} ip 127.0.0.1 port 26005 for {Second}", world.Events);
         Assert.Equal(new KnownSentinel(Second, At(26005)), Assert.Single(Remembered(world)));
     }
@@ -36,7 +36,7 @@ public class DiscoveredSentinelsTests
     [Fact]
     public void A_sentinel_with_a_new_id_replaces_the_one_at_its_address()
     {
-        var world = new RedisSentinelProbe(voters: null).Settle().Feed(Greeting(Second, 26002)).Feed(Greeting(Third, 26002));
+        var world = new RedisSentinelTestDriver(voters: null).Settle().Feed(Greeting(Second, 26002)).Feed(Greeting(Third, 26002));
         Assert.Contains($"+sentinel-invalid-addr sentinel {Second} 127.0.0.1 26002 @ {Master}", world.Events);
         Assert.Equal(new KnownSentinel(Third, At(26002)), Assert.Single(Remembered(world)));
     }
@@ -44,7 +44,7 @@ public class DiscoveredSentinelsTests
     [Fact]
     public void A_duplicate_id_is_reported_once_and_the_own_greeting_is_not()
     {
-        var world = new RedisSentinelProbe(voters: null).Settle();
+        var world = new RedisSentinelTestDriver(voters: null).Settle();
         for (var i = 0; i < 2; i++)
         {
             world.Feed(Greeting("s1", 26001)).Feed(Greeting("s1", 26002));
@@ -59,7 +59,7 @@ public class DiscoveredSentinelsTests
     [InlineData("::*")]
     public void A_sentinel_on_a_wildcard_address_announces_the_address_from_which_it_connects(string listens)
     {
-        var world = new RedisSentinelProbe(voters: null);
+        var world = new RedisSentinelTestDriver(voters: null);
         world.Feed(new IdentityChanged(new SentinelIdentity("s1", new HostPort(listens, 26001))));
         foreach (var (host, told) in new[] { ("127.0.0.1", "127.0.0.1"), ("10.0.0.21", "10.0.0.21"), ("127.0.0.1", "10.0.0.21") })
         {
@@ -71,7 +71,7 @@ public class DiscoveredSentinelsTests
     [Fact]
     public void A_candidate_that_is_not_known_gets_the_vote_as_in_redis_and_only_one_does()
     {
-        var world = new RedisSentinelProbe(voters: null).Settle();
+        var world = new RedisSentinelTestDriver(voters: null).Settle();
         Assert.Equal((Second, 1L), world.Monitor.Vote(world.Now, Second, 1, new SentinelOutbox()));
         Assert.Equal((Second, 1L), world.Monitor.Vote(world.Now, Third, 1, new SentinelOutbox()));
     }
@@ -79,7 +79,7 @@ public class DiscoveredSentinelsTests
     [Fact]
     public void The_loser_of_an_election_gives_the_winner_time_to_promote()
     {
-        var world = new RedisSentinelProbe(voters: null).Settle().Feed(Greeting(Second, 26002)).Feed(Greeting(Third, 26003));
+        var world = new RedisSentinelTestDriver(voters: null).Settle().Feed(Greeting(Second, 26002)).Feed(Greeting(Third, 26003));
         world.OpenLinkTo(26002).OpenLinkTo(26003);
         world.MasterFallsSilent();
         foreach (var request in world.Sent("SENTINEL").ToList())
@@ -99,14 +99,14 @@ public class DiscoveredSentinelsTests
     [Fact]
     public void A_sentinel_without_state_votes_once_all_others_must_have_greeted()
     {
-        var probe = new MonitorProbe(areFound: true).Connect();
+        var probe = new MonitorTestDriver(areFound: true).Connect();
         Assert.Equal(("", 0L), probe.Monitor.Vote(probe.Now, Second, 4, new SentinelOutbox()));
         probe.Feed(Greeting(Second, 26002, epoch: 4)).Pass(2_600);
         Assert.Equal(("", 4L), probe.Monitor.Vote(probe.Now, Second, 4, new SentinelOutbox()));
         Assert.Equal((Second, 5L), probe.Monitor.Vote(probe.Now, Second, 5, new SentinelOutbox()));
     }
 
-    private static string Quorum(RedisSentinelProbe world)
+    private static string Quorum(RedisSentinelTestDriver world)
     {
         var output = new OutputBuffer();
         MasterCommands.Execute(
@@ -117,7 +117,7 @@ public class DiscoveredSentinelsTests
     private static HostPort At(int port) => new("127.0.0.1", port);
 
     private static RedisHelloArrived Greeting(string id, int port, long epoch = 0) =>
-        new($"{new RedisSentinelHello(id, At(port), epoch, "mymaster", MonitorProbe.Master, 0)}");
+        new($"{new RedisSentinelHello(id, At(port), epoch, "mymaster", MonitorTestDriver.Master, 0)}");
 
-    private static IReadOnlyList<KnownSentinel> Remembered(RedisSentinelProbe world) => world.Effects.OfType<PersistMasterState>().Last().State.Sentinels;
+    private static IReadOnlyList<KnownSentinel> Remembered(RedisSentinelTestDriver world) => world.Effects.OfType<PersistMasterState>().Last().State.Sentinels;
 }

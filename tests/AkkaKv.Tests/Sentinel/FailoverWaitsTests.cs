@@ -80,9 +80,9 @@ public class FailoverWaitsTests
         Assert.Equal((7002, 2), (world.Sentinel("s2").Disk!.Address.Port, world.Sentinel("s2").WriteCount - before));
     }
 
-    private static SentinelWorld World(bool isEstablished)
+    private static SentinelGroupSimulation World(bool isEstablished)
     {
-        var world = new SentinelWorld();
+        var world = new SentinelGroupSimulation();
         foreach (var port in (int[])[7001, 7002, 7003])
         {
             var instance = world.AddInstance(port, port == 7001 ? 0 : 7001);
@@ -105,7 +105,7 @@ public class FailoverWaitsTests
         return world;
     }
 
-    private static LeaseMessageArrived LeaseRequestOf(SentinelWorld world, int port, long epoch, bool establishes) =>
+    private static LeaseMessageArrived LeaseRequestOf(SentinelGroupSimulation world, int port, long epoch, bool establishes) =>
         new(new LeaseRequest("mymaster", world.Instance(port)!.RunId, 1, world.Now, world.Instance(port)!.Address,
             IsDirect: true)
         { Epoch = epoch, Establishes = establishes });

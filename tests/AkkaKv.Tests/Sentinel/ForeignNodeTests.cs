@@ -39,21 +39,21 @@ public sealed class ForeignNodeTests
     [Fact]
     public void A_sentinel_names_its_cluster_on_a_link_that_is_open_already()
     {
-        var probe = new MonitorProbe().Connect().Feed(Identity(Own));
+        var probe = new MonitorTestDriver().Connect().Feed(Identity(Own));
         var name = probe.Effects.OfType<SendCommand>().Last(sent => sent.Tag == SentCommandPurpose.Introduction).Arguments[^1];
         Assert.Equal(Own, SentinelIdentity.ClusterIdOf(name));
     }
 
     private static IdentityChanged Identity(string clusterId) => new(new SentinelIdentity("s1", new HostPort("127.0.0.1", 26001)) { ClusterId = clusterId });
 
-    private static MonitorProbe Watch(string sentinelId, string nodeId, long forMs)
+    private static MonitorTestDriver Watch(string sentinelId, string nodeId, long forMs)
     {
         var info = $"run_id:aaaa\r\nrole:master\r\nslave0:ip=127.0.0.1,port=7002,state=online\r\n{(nodeId.Length > 0 ? $"cluster_id:{nodeId}\r\n" : "")}";
-        var probe = new MonitorProbe().Feed(Identity(sentinelId));
+        var probe = new MonitorTestDriver().Feed(Identity(sentinelId));
         var link = 0;
         while (probe.Now < forMs)
         {
-            var newest = probe.Effects.OfType<OpenLink>().Last(open => open.Address == MonitorProbe.Master).Link;
+            var newest = probe.Effects.OfType<OpenLink>().Last(open => open.Address == MonitorTestDriver.Master).Link;
             if (newest != link)
             {
                 probe.Feed(new LinkOpened(link = newest));

@@ -48,11 +48,11 @@ public class FutileFailoverTests
         Assert.InRange(Elections(world) - first, 1, 5);
     }
 
-    private static long Elections(SentinelWorld world) => world.Sentinels.Max(sentinel => sentinel.Monitor!.CurrentEpoch);
+    private static long Elections(SentinelGroupSimulation world) => world.Sentinels.Max(sentinel => sentinel.Monitor!.CurrentEpoch);
 
-    private static SentinelWorld World()
+    private static SentinelGroupSimulation World()
     {
-        var world = new SentinelWorld();
+        var world = new SentinelGroupSimulation();
         world.AddInstance(7001, 0);
         world.AddInstance(7002, 7001);
         foreach (var id in new[] { "s1", "s2", "s3" })

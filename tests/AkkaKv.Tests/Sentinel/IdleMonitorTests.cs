@@ -10,9 +10,9 @@ public class IdleMonitorTests
     private const string Peer = "sentinel s2 127.0.0.1 26002 @ mymaster 127.0.0.1 7001";
 
     private static readonly SentinelHello Hello = new(
-        "mymaster", "s2", new HostPort("127.0.0.1", 26002), 0, MonitorProbe.Master, 0, false, "", 0, FailoverPhase.None, 0);
+        "mymaster", "s2", new HostPort("127.0.0.1", 26002), 0, MonitorTestDriver.Master, 0, false, "", 0, FailoverPhase.None, 0);
 
-    private readonly MonitorProbe _probe = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2")).Connect();
+    private readonly MonitorTestDriver _probe = new MonitorTestDriver(voters: DeclaredVoters.Of("s1", "s2")).Connect();
 
     public IdleMonitorTests()
     {

@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Sentinel;
 /// <summary>A master without a quorum has lost its disk, and answers at its address while it waits for a shard.</summary>
 public sealed class MasterWithoutShardTests
 {
-    private readonly SentinelWorld _world = new();
+    private readonly SentinelGroupSimulation _world = new();
     private readonly FakeInstance _master;
 
     public MasterWithoutShardTests()

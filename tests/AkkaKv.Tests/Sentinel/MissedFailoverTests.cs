@@ -9,7 +9,7 @@ public sealed class MissedFailoverTests
 {
     private static readonly HostPort Known = new("127.0.0.1", 7002), Unknown = new("127.0.0.1", 7003), Stranger = new("127.0.0.1", 7009);
 
-    private readonly MonitorProbe _probe = new MonitorProbe()
+    private readonly MonitorTestDriver _probe = new MonitorTestDriver()
         .Connect("run_id:aaaa\r\nrole:master\r\nslave0:ip=127.0.0.1,port=7002,state=online,offset=1,lag=0\r\n");
 
     [Fact]
@@ -24,7 +24,7 @@ public sealed class MissedFailoverTests
     [Fact]
     public void A_recalled_epoch_of_the_same_master_is_saved()
     {
-        _probe.Feed(new NewerConfigurationReported(MonitorProbe.Master, ConfigEpoch: 3));
+        _probe.Feed(new NewerConfigurationReported(MonitorTestDriver.Master, ConfigEpoch: 3));
 
         Assert.Equal(3, _probe.Effects.OfType<PersistMasterState>().Last().State.ConfigEpoch);
     }
@@ -35,7 +35,7 @@ public sealed class MissedFailoverTests
     [Fact]
     public void A_member_of_the_quorum_without_a_link_is_watched_whichever_node_it_follows() =>
         Assert.True(
-            IsMet(Follower(Stranger, isLinkUp: false) with { Quorum = new QuorumReport($"{Unknown}", 0, false, [$"{MonitorProbe.Master}", $"{Unknown}"]) }));
+            IsMet(Follower(Stranger, isLinkUp: false) with { Quorum = new QuorumReport($"{Unknown}", 0, false, [$"{MonitorTestDriver.Master}", $"{Unknown}"]) }));
 
     [Fact]
     public void A_working_replica_of_a_replica_is_left_alone() => Assert.False(IsMet(Follower(Known, isLinkUp: true)));

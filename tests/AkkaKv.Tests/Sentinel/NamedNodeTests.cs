@@ -7,7 +7,7 @@ namespace AkkaKv.Tests.Sentinel;
 /// <summary>The master is declared by a host name, and all nodes report addresses.</summary>
 public class NamedNodeTests
 {
-    private readonly SentinelWorld _world = new();
+    private readonly SentinelGroupSimulation _world = new();
 
     public NamedNodeTests()
     {

@@ -74,7 +74,7 @@ public class QuorumReplicaSelectionTests
     [Fact]
     public void Sentinels_without_state_find_the_members_and_promote_the_newest_though_the_declared_master_is_gone()
     {
-        var world = new SentinelWorld();
+        var world = new SentinelGroupSimulation();
         world.AddInstance(7001, 0);
         world.Kill(7001);
         var (stale, newest) = (world.AddInstance(7002, 7003), world.AddInstance(7003, 7002));
@@ -107,7 +107,7 @@ public class QuorumReplicaSelectionTests
         Assert.Equal(0, world.Instance(7002)!.MasterPort);
     }
 
-    private static void AddSentinels(SentinelWorld world)
+    private static void AddSentinels(SentinelGroupSimulation world)
     {
         foreach (var id in new[] { "s1", "s2", "s3" })
         {
@@ -126,9 +126,9 @@ public class QuorumReplicaSelectionTests
         return world.Instances.Single(instance => instance.IsAlive && instance.MasterPort == 0).Port;
     }
 
-    private static SentinelWorld World(ReplicaCandidate second, ReplicaCandidate third)
+    private static SentinelGroupSimulation World(ReplicaCandidate second, ReplicaCandidate third)
     {
-        var world = new SentinelWorld();
+        var world = new SentinelGroupSimulation();
         world.AddInstance(7001, 0).Quorum = Report(7001, epoch: 2, isWhole: true);
         foreach (var (port, replica) in ((int, ReplicaCandidate)[])[(7002, second), (7003, third)])
         {

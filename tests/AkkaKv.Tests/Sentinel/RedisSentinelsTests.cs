@@ -30,14 +30,14 @@ public class RedisSentinelsTests
     [Fact]
     public void Without_a_redis_sentinel_among_the_voters_greetings_are_neither_published_nor_subscribed_to()
     {
-        var probe = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2")).Connect().Pass(3000);
+        var probe = new MonitorTestDriver(voters: DeclaredVoters.Of("s1", "s2")).Connect().Pass(3000);
         Assert.DoesNotContain(probe.Effects.OfType<SendCommand>(), send => send.Arguments[0] is "PUBLISH" or "SUBSCRIBE");
     }
 
     [Fact]
     public void Greetings_are_published_at_the_instances_every_two_seconds_and_listened_to()
     {
-        var world = new RedisSentinelProbe(Mixed);
+        var world = new RedisSentinelTestDriver(Mixed);
         world.Settle().Pass(4_100);
         var greetings = world.Sent("PUBLISH").ToList();
         Assert.All(greetings, send => Assert.Equal(["PUBLISH", "__sentinel__:hello", "127.0.0.1,26001,s1,0,mymaster,127.0.0.1,7001,0"], send.Arguments));
@@ -48,7 +48,7 @@ public class RedisSentinelsTests
     [Fact]
     public void A_declared_sentinel_is_discovered_by_its_greeting_and_a_stranger_is_only_reported()
     {
-        var world = new RedisSentinelProbe(Mixed).Settle();
+        var world = new RedisSentinelTestDriver(Mixed).Settle();
         world.Feed(new RedisHelloArrived(Greeting));
         Assert.Contains($"+sentinel sentinel {Foreign} 127.0.0.1 26002 @ mymaster 127.0.0.1 7001", world.Events);
         Assert.Contains(world.Effects.OfType<OpenLink>(), open => open.Address.Port == 26002);
@@ -60,7 +60,7 @@ public class RedisSentinelsTests
     [Fact]
     public void The_opinion_of_a_redis_sentinel_counts_for_the_quorum_and_its_vote_for_the_majority()
     {
-        var world = new RedisSentinelProbe(Mixed, quorum: 2).Settle();
+        var world = new RedisSentinelTestDriver(Mixed, quorum: 2).Settle();
         world.Feed(new RedisHelloArrived(Greeting));
         world.OpenLinkTo(26002);
         world.MasterFallsSilent();
@@ -83,7 +83,7 @@ public class RedisSentinelsTests
     [Fact]
     public void A_question_for_a_vote_comes_after_the_own_vote_is_written()
     {
-        var world = new RedisSentinelProbe(Mixed, quorum: 1).Settle();
+        var world = new RedisSentinelTestDriver(Mixed, quorum: 1).Settle();
         world.Feed(new RedisHelloArrived(Greeting));
         world.OpenLinkTo(26002);
         world.MasterFallsSilent();
@@ -96,7 +96,7 @@ public class RedisSentinelsTests
     [Fact]
     public void A_sentinel_that_voted_for_a_redis_sentinel_gives_it_time_to_promote()
     {
-        var world = new RedisSentinelProbe(Mixed, quorum: 1).Settle();
+        var world = new RedisSentinelTestDriver(Mixed, quorum: 1).Settle();
         world.Feed(new RedisHelloArrived(Greeting));
         world.OpenLinkTo(26002);
         var vote = world.Monitor.Vote(world.Now, Foreign, 1, new SentinelOutbox());
@@ -112,7 +112,7 @@ public class RedisSentinelsTests
     [Fact]
     public void A_newer_configuration_in_its_greeting_is_followed()
     {
-        var world = new RedisSentinelProbe(Mixed).Settle();
+        var world = new RedisSentinelTestDriver(Mixed).Settle();
         world.Feed(new RedisHelloArrived(Greeting));
         world.Feed(new RedisHelloArrived($"127.0.0.1,26002,{Foreign},3,mymaster,127.0.0.1,7002,3"));
         Assert.Contains($"+config-update-from sentinel {Foreign} 127.0.0.1 26002 @ mymaster 127.0.0.1 7001", world.Events);
@@ -123,7 +123,7 @@ public class RedisSentinelsTests
     [Fact]
     public void An_own_password_is_used_to_log_in_and_never_to_greet()
     {
-        var world = new RedisSentinelProbe(Mixed).Settle();
+        var world = new RedisSentinelTestDriver(Mixed).Settle();
         world.Feed(new IdentityChanged(new SentinelIdentity("s1", new HostPort("127.0.0.1", 26001)) { Credentials = new("", new("sesame")) }));
         world.Feed(new RedisHelloArrived(Greeting));
         world.OpenLinkTo(26002);

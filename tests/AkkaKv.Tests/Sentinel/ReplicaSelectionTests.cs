@@ -184,16 +184,16 @@ public class ReplicaSelectionTests
         return KillMaster(world);
     }
 
-    private static int KillMaster(SentinelWorld world)
+    private static int KillMaster(SentinelGroupSimulation world)
     {
         world.Kill(7001);
         world.RunUntil(() => world.Instances.Any(instance => instance.Port != 7001 && instance.MasterPort == 0), 5000);
         return world.Instances.Single(instance => instance.Port != 7001 && instance.MasterPort == 0).Port;
     }
 
-    private static SentinelWorld World(params (int Port, long Offset, int Priority)[] replicas)
+    private static SentinelGroupSimulation World(params (int Port, long Offset, int Priority)[] replicas)
     {
-        var world = new SentinelWorld();
+        var world = new SentinelGroupSimulation();
         world.AddInstance(7001, 0);
         foreach (var (port, offset, priority) in replicas)
         {

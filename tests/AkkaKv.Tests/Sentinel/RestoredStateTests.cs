@@ -13,21 +13,21 @@ public class RestoredStateTests
     [Fact]
     public void A_master_discovered_instead_of_the_declared_one_is_not_forgotten()
     {
-        var probe = new MonitorProbe(restored: Remembered(master: Third, MonitorProbe.Master, Second)).Feed(TimePassed.Instance);
+        var probe = new MonitorTestDriver(restored: Remembered(master: Third, MonitorTestDriver.Master, Second)).Feed(MonitorTimerElapsed.Instance);
 
-        Assert.Equal(MonitorProbe.Master, probe.Monitor.CurrentAddress);
-        Assert.Equal([MonitorProbe.Master, Second, Third], Watched(probe));
+        Assert.Equal(MonitorTestDriver.Master, probe.Monitor.CurrentAddress);
+        Assert.Equal([MonitorTestDriver.Master, Second, Third], Watched(probe));
     }
 
     [Fact]
     public void Where_another_cluster_is_declared_now_the_nodes_of_the_former_one_are_let_go()
     {
-        var probe = new MonitorProbe(restored: Remembered(master: Third, Second)).Feed(TimePassed.Instance);
+        var probe = new MonitorTestDriver(restored: Remembered(master: Third, Second)).Feed(MonitorTimerElapsed.Instance);
 
-        Assert.Equal([MonitorProbe.Master], Watched(probe));
+        Assert.Equal([MonitorTestDriver.Master], Watched(probe));
     }
 
-    private static IEnumerable<HostPort> Watched(MonitorProbe probe) =>
+    private static IEnumerable<HostPort> Watched(MonitorTestDriver probe) =>
         probe.Effects.OfType<OpenLink>().Select(link => link.Address).OrderBy(address => address.Port);
 
     private static MasterState Remembered(HostPort master, params HostPort[] replicas) =>

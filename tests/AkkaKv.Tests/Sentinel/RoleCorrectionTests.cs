@@ -10,7 +10,7 @@ public sealed class RoleCorrectionTests
     private const string Converted = "+convert-to-slave slave 127.0.0.1:7002 127.0.0.1 7002 @ mymaster 127.0.0.1 7001";
     private const string MasterInfo = "run_id:aaaa\r\nrole:master\r\nslave0:ip=127.0.0.1,port=7002,state=online,offset=1,lag=0\r\n";
 
-    private readonly MonitorProbe _probe = new(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"));
+    private readonly MonitorTestDriver _probe = new(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"));
     private int _seen;
     private string _replicaInfo = "run_id:bbbb\r\nrole:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:7001\r\nmaster_link_status:up\r\n";
 
@@ -36,7 +36,7 @@ public sealed class RoleCorrectionTests
             if (heard is not null)
             {
                 _probe.Feed(new PeerMessageArrived(
-                    new SentinelHello("mymaster", heard, new HostPort("127.0.0.1", 26002), 0, MonitorProbe.Master, 0, false, "", 0, FailoverPhase.None, 0)));
+                    new SentinelHello("mymaster", heard, new HostPort("127.0.0.1", 26002), 0, MonitorTestDriver.Master, 0, false, "", 0, FailoverPhase.None, 0)));
             }
 
             while (_seen < _probe.Effects.Count)
@@ -57,7 +57,7 @@ public sealed class RoleCorrectionTests
                 _probe.Feed(new ReplyArrived(ping.Link, SentCommandPurpose.Ping, ReplyKind.Status, "PONG"));
                 break;
             case SendCommand { Tag: SentCommandPurpose.Info } info:
-                var isMaster = _probe.Effects.OfType<OpenLink>().Last(open => open.Link == info.Link).Address == MonitorProbe.Master;
+                var isMaster = _probe.Effects.OfType<OpenLink>().Last(open => open.Link == info.Link).Address == MonitorTestDriver.Master;
                 _probe.Feed(new ReplyArrived(info.Link, SentCommandPurpose.Info, ReplyKind.Text, isMaster ? MasterInfo : _replicaInfo));
                 break;
         }

@@ -7,7 +7,7 @@ namespace AkkaKv.Tests.Sentinel;
 /// <summary>Replies compared with those that redis-sentinel 7.0.15 gave to the same requests.</summary>
 public class SentinelCommandTests
 {
-    private readonly SentinelWorld _world = new();
+    private readonly SentinelGroupSimulation _world = new();
     private readonly FakeSentinelDirectory _directory;
 
     public SentinelCommandTests()

@@ -34,7 +34,7 @@ public class SentinelSessionTests
             "%6\r\n$6\r\nserver\r\n$5\r\nredis\r\n$7\r\nversion\r\n$6\r\n7.0.15\r\n$5\r\nproto\r\n:3\r\n", Type(session, "HELLO 3"), StringComparison.Ordinal);
         Assert.Equal(">3\r\n$9\r\nsubscribe\r\n$1\r\nq\r\n:1\r\n", Type(session, "SUBSCRIBE q"));
         Assert.Equal("+PONG\r\n", Type(session, "PING"));
-        Assert.Equal(SessionResult.Forward, session.Execute(new SentinelArguments("SENTINEL", "MYID"), 0));
+        Assert.Equal(SentinelRequestOutcome.Forward, session.Execute(new SentinelArguments("SENTINEL", "MYID"), 0));
     }
 
     [Fact]
@@ -123,7 +123,7 @@ public class SentinelSessionTests
         Assert.Equal(expected, NamePattern.Matches(pattern, text));
 
     private SentinelSession Session(string password = "", string users = "") =>
-        new(7, "127.0.0.1:5", "127.0.0.1:26379", 0, new PortAccessControl(SentinelPortTable.Value, password, users, SystemRandom.Instance), _output);
+        new(7, "127.0.0.1:5", "127.0.0.1:26379", 0, new PortAccessControl(SentinelPortCommandTable.Value, password, users, SystemRandom.Instance), _output);
 
     private string Type(SentinelSession session, string request)
     {

@@ -12,7 +12,7 @@ public class SentinelUsersTests
     private const string Hash = "#30c952fab122c3f9759f02a6d95c3758b246b4fee239957b2d4fee46e26170c4";
 
     private readonly PortAccessControl _access = new(
-        SentinelPortTable.Value, "", "user ann on >pw +@all -shutdown\nuser bob on >pw +ping +sentinel|masters\n", SystemRandom.Instance);
+        SentinelPortCommandTable.Value, "", "user ann on >pw +@all -shutdown\nuser bob on >pw +ping +sentinel|masters\n", SystemRandom.Instance);
     private readonly OutputBuffer _output = new();
 
     [Theory]
@@ -44,7 +44,7 @@ public class SentinelUsersTests
         var session = Session();
         Assert.Equal("+OK\r\n", Type(session, "AUTH bob pw"));
         Assert.Equal("+PONG\r\n", Type(session, "PING"));
-        Assert.Equal(SessionResult.Forward, session.Execute(new SentinelArguments("SENTINEL", "MASTERS"), 0));
+        Assert.Equal(SentinelRequestOutcome.Forward, session.Execute(new SentinelArguments("SENTINEL", "MASTERS"), 0));
         Assert.Equal("-NOPERM this user has no permissions to run the 'acl|whoami' command\r\n", Type(session, "ACL WHOAMI"));
         Assert.Equal("-NOPERM this user has no permissions to run the 'sentinel|myid' command\r\n", Type(session, "SENTINEL MYID"));
         Assert.Equal("-NOPERM this user has no permissions to run the 'sentinel|failover' command\r\n", Type(session, "SENTINEL FAILOVER m COORDINATED"));
@@ -92,7 +92,7 @@ public class SentinelUsersTests
     public void Every_subcommand_that_a_sentinel_serves_can_be_named_in_rules()
     {
         Assert.All(SentinelSubcommand.All, row => Assert.Equal("+OK\r\n", Type(Session(), $"acl setuser x +sentinel|{row.Name}")));
-        Assert.All(SentinelPortTable.Value.Served, row => Assert.Equal("+OK\r\n", Type(Session(), $"acl setuser x +{row.Name}")));
+        Assert.All(SentinelPortCommandTable.Value.Served, row => Assert.Equal("+OK\r\n", Type(Session(), $"acl setuser x +{row.Name}")));
     }
 
     private SentinelSession Session() => new(7, "127.0.0.1:5", "127.0.0.1:26379", 0, _access, _output);

@@ -322,11 +322,11 @@ public sealed class SlotMapConsensusTests
                 return;
             }
 
-            var effects = new List<SlotEffect>();
+            var effects = new List<SlotConsensusEffect>();
             sentinel.Step(_now, message, effects);
 
             int done = _random.Next(100) < CrashPercent ? _random.Next(effects.Count + 1) : effects.Count;
-            foreach (SlotEffect effect in effects.Take(done))
+            foreach (SlotConsensusEffect effect in effects.Take(done))
             {
                 Perform(i, effect);
             }
@@ -338,7 +338,7 @@ public sealed class SlotMapConsensusTests
             }
         }
 
-        private void Perform(int i, SlotEffect effect)
+        private void Perform(int i, SlotConsensusEffect effect)
         {
             switch (effect)
             {

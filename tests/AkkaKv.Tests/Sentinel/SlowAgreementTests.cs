@@ -22,7 +22,7 @@ public sealed class SlowAgreementTests
         string[] names = [.. Enumerable.Range(0, count).Select(i => $"s{i}")];
         var sentinels = Array.ConvertAll(names, name => new SlotMapConsensus(
             name, DeclaredVoters.Of(names), new SlotConsensusState(Ballot.None, Ballot.None, null), ["a"], 0, (ulong)random.NextInt64()));
-        var effects = Array.ConvertAll(names, _ => new List<SlotEffect>());
+        var effects = Array.ConvertAll(names, _ => new List<SlotConsensusEffect>());
         var busyUntil = new long[count];
         long now = 0;
         for (; now < PatienceMs && sentinels.Any(sentinel => sentinel.Chosen is null); now += TickMs)
@@ -39,7 +39,7 @@ public sealed class SlowAgreementTests
 
         return now;
 
-        void Perform(int from, SlotEffect effect)
+        void Perform(int from, SlotConsensusEffect effect)
         {
             if (effect is PersistSlotState)
             {

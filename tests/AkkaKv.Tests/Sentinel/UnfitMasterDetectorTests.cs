@@ -10,7 +10,7 @@ public class UnfitMasterDetectorTests
 {
     private static readonly string[] Members = ["127.0.0.1:7001", "127.0.0.1:7002", "127.0.0.1:7003"];
 
-    private readonly SentinelWorld _world = new();
+    private readonly SentinelGroupSimulation _world = new();
 
     public UnfitMasterDetectorTests()
     {

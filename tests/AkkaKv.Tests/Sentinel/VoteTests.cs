@@ -9,12 +9,12 @@ public class VoteTests
     private static readonly DeclaredVoters Three = DeclaredVoters.Of("s1", "s2", "s3");
 
     private static readonly MasterState Remembered =
-        new("mymaster", MonitorProbe.Master, 0, 4, "s2", 4, [], [], null);
+        new("mymaster", MonitorTestDriver.Master, 0, 4, "s2", 4, [], [], null);
 
     [Fact]
     public void One_vote_is_given_in_an_epoch_and_repeated_to_every_requester()
     {
-        var probe = new MonitorProbe(2, Three, Remembered).Connect();
+        var probe = new MonitorTestDriver(2, Three, Remembered).Connect();
         probe.Feed(Request("s2", 5));
         probe.Feed(Request("s3", 5));
         Assert.Equal(new VoteReply("mymaster", "s1", 5, "s2", 5), LastReply(probe, "s2"));
@@ -25,7 +25,7 @@ public class VoteTests
     [Fact]
     public void A_vote_is_durable_before_it_is_sent()
     {
-        var probe = new MonitorProbe(2, Three, Remembered).Connect();
+        var probe = new MonitorTestDriver(2, Three, Remembered).Connect();
         probe.Feed(Request("s2", 5));
         var persisted = probe.Effects.FindIndex(effect => effect is PersistMasterState { State: { LeaderEpoch: 5, Leader: "s2" } });
         var told = probe.Effects.FindIndex(effect => effect is SendToPeerSentinel { Message: VoteReply { LeaderEpoch: 5 } });
@@ -35,7 +35,7 @@ public class VoteTests
     [Fact]
     public void A_restarted_sentinel_keeps_its_vote()
     {
-        var probe = new MonitorProbe(2, Three, Remembered).Connect();
+        var probe = new MonitorTestDriver(2, Three, Remembered).Connect();
         probe.Feed(Request("s3", 4));
         Assert.Equal(new VoteReply("mymaster", "s1", 4, "s2", 4), LastReply(probe, "s3"));
     }
@@ -43,7 +43,7 @@ public class VoteTests
     [Fact]
     public void An_epoch_is_never_taken_back()
     {
-        var probe = new MonitorProbe(2, Three, Remembered).Connect();
+        var probe = new MonitorTestDriver(2, Three, Remembered).Connect();
         probe.Feed(Request("s3", 2));
         Assert.Equal(4, probe.Monitor.CurrentEpoch);
         Assert.Equal("s2", LastReply(probe, "s3").Leader);
@@ -52,7 +52,7 @@ public class VoteTests
     [Fact]
     public void A_sentinel_without_memory_votes_only_when_it_has_heard_every_voter()
     {
-        var probe = new MonitorProbe(2, Three).Connect();
+        var probe = new MonitorTestDriver(2, Three).Connect();
         probe.Feed(new PeerMessageArrived(Hello("s2")));
         probe.Feed(Request("s2", 1));
         Assert.DoesNotContain(probe.Effects, effect => effect is SendToPeerSentinel { Message: VoteReply });
@@ -64,7 +64,7 @@ public class VoteTests
     [Fact]
     public void Nor_does_a_user_make_it_vote_for_itself_before()
     {
-        var probe = new MonitorProbe(2, Three).Connect();
+        var probe = new MonitorTestDriver(2, Three).Connect();
         probe.Feed(new FailoverRequested());
         Assert.DoesNotContain(probe.Events, happened => happened.StartsWith("+try-failover", StringComparison.Ordinal));
         probe.Feed(new PeerMessageArrived(Hello("s2"))).Feed(new PeerMessageArrived(Hello("s3"))).Feed(new FailoverRequested());
@@ -74,7 +74,7 @@ public class VoteTests
     [Fact]
     public void A_sentinel_without_memory_votes_after_a_while_even_if_a_voter_stays_away_but_not_in_an_epoch_that_it_may_have_voted_in_with_that_one()
     {
-        var probe = new MonitorProbe(2, Three).Connect();
+        var probe = new MonitorTestDriver(2, Three).Connect();
         for (var i = 0; i < 110; i++)
         {
             probe.Pass(100).Pong();
@@ -91,7 +91,7 @@ public class VoteTests
     [Fact]
     public void A_sentinel_without_memory_never_votes_in_an_epoch_that_it_found_open()
     {
-        var probe = new MonitorProbe(2, Three).Connect();
+        var probe = new MonitorTestDriver(2, Three).Connect();
         probe.Feed(new PeerMessageArrived(Hello("s2") with { CurrentEpoch = 5, Leader = "s2", LeaderEpoch = 5 }));
         probe.Feed(new PeerMessageArrived(Hello("s3")));
         probe.Feed(Request("s3", 5));
@@ -103,10 +103,10 @@ public class VoteTests
     [Fact]
     public void A_restart_does_not_bring_a_lost_memory_back()
     {
-        var probe = new MonitorProbe(2, Three).Connect();
+        var probe = new MonitorTestDriver(2, Three).Connect();
         probe.Feed(new PeerMessageArrived(Hello("s2")));
         var written = probe.Effects.OfType<PersistMasterState>().Last().State;
-        probe = new MonitorProbe(2, Three, written).Connect();
+        probe = new MonitorTestDriver(2, Three, written).Connect();
         probe.Feed(Request("s2", 1));
         Assert.DoesNotContain(probe.Effects, effect => effect is SendToPeerSentinel { Message: VoteReply });
         probe.Feed(new PeerMessageArrived(Hello("s2"))).Feed(new PeerMessageArrived(Hello("s3")));
@@ -118,7 +118,7 @@ public class VoteTests
     [Fact]
     public void A_stranger_gets_no_vote()
     {
-        var probe = new MonitorProbe(2, Three, Remembered).Connect();
+        var probe = new MonitorTestDriver(2, Three, Remembered).Connect();
         probe.Feed(Request("stranger", 9));
         Assert.Equal(4, probe.Monitor.CurrentEpoch);
         Assert.DoesNotContain(probe.Effects, effect => effect is SendToPeerSentinel { PeerId: "stranger" });
@@ -127,7 +127,7 @@ public class VoteTests
     [Fact]
     public void A_candidate_with_an_older_configuration_gets_no_vote()
     {
-        var probe = new MonitorProbe(2, Three, Remembered with { ConfigEpoch = 3 }).Connect();
+        var probe = new MonitorTestDriver(2, Three, Remembered with { ConfigEpoch = 3 }).Connect();
         probe.Feed(new PeerMessageArrived(new VoteRequest("mymaster", "s3", 5, ConfigEpoch: 2)));
         Assert.Equal("s2", LastReply(probe, "s3").Leader);
         Assert.Equal(4, probe.Monitor.CurrentEpoch);
@@ -136,7 +136,7 @@ public class VoteTests
     [Fact]
     public void While_an_elected_leader_is_heard_no_other_sentinel_gets_a_vote()
     {
-        var probe = new MonitorProbe(2, Three, Remembered).Connect();
+        var probe = new MonitorTestDriver(2, Three, Remembered).Connect();
         probe.Feed(new PeerMessageArrived(Hello("s2") with { CurrentEpoch = 4, Phase = FailoverPhase.Leading, FailoverEpoch = 4 }));
         probe.Feed(Request("s3", 5));
         Assert.Equal("s2", LastReply(probe, "s3").Leader);
@@ -148,7 +148,7 @@ public class VoteTests
     [Fact]
     public void Nobody_becomes_a_candidate_while_another_one_writes_down_its_vote()
     {
-        var probe = new MonitorProbe(2, Three, Remembered).Connect();
+        var probe = new MonitorTestDriver(2, Three, Remembered).Connect();
         foreach (var peer in new[] { "s2", "s3" })
         {
             probe.Feed(new PeerMessageArrived(Hello(peer) with { MasterDown = true, CurrentEpoch = 4 }));
@@ -167,7 +167,7 @@ public class VoteTests
     public void A_vote_of_an_earlier_epoch_does_not_elect_a_candidate()
     {
         const string Elected = "+elected-leader master mymaster 127.0.0.1 7001";
-        var probe = new MonitorProbe(2, Three, Remembered).Connect().Feed(new FailoverRequested(IsCoordinated: true));
+        var probe = new MonitorTestDriver(2, Three, Remembered).Connect().Feed(new FailoverRequested(IsCoordinated: true));
 
         probe.Feed(new PeerMessageArrived(new VoteReply("mymaster", "s2", 5, "s1", 3)));
         Assert.DoesNotContain(Elected, probe.Events);
@@ -179,7 +179,7 @@ public class VoteTests
     [Fact]
     public void An_election_ends_when_the_master_answers_again()
     {
-        var probe = new MonitorProbe(2, Three, Remembered).Connect();
+        var probe = new MonitorTestDriver(2, Three, Remembered).Connect();
         probe.Feed(new PeerMessageArrived(Hello("s2") with { MasterDown = true, CurrentEpoch = 4 }));
         probe.Feed(new LinkLost(probe.LastLink, LinkFailure.Reset));
         probe.Feed(new LinkLost(probe.LastLink, LinkFailure.Refused)).Pass(200);
@@ -203,8 +203,8 @@ public class VoteTests
         new(new VoteRequest("mymaster", candidate, epoch, ConfigEpoch: 0));
 
     private static SentinelHello Hello(string sender) => new(
-        "mymaster", sender, new HostPort("127.0.0.1", 26000 + sender[1]), 0, MonitorProbe.Master, 0, false, "", 0, FailoverPhase.None, 0);
+        "mymaster", sender, new HostPort("127.0.0.1", 26000 + sender[1]), 0, MonitorTestDriver.Master, 0, false, "", 0, FailoverPhase.None, 0);
 
-    private static VoteReply LastReply(MonitorProbe probe, string to) => probe.Effects
+    private static VoteReply LastReply(MonitorTestDriver probe, string to) => probe.Effects
         .OfType<SendToPeerSentinel>().Where(tell => tell.PeerId == to).Select(tell => tell.Message).OfType<VoteReply>().Last();
 }

@@ -17,11 +17,11 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
     {
         var assignments = Sentinel(turn: 0, startedAt: 0);
 
-        Assert.Equal(LeaveVerdict.Stay, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 0, View, StopAt));
+        Assert.Equal(NodeStopDecision.Stay, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 0, View, StopAt));
         assignments.MayLeave(Leaving.Replicas[1], Leaving.Name, 0, View, StopAt + 300);
         assignments.MayLeave(Leaving.Master, Leaving.Name, 0, View, StopAt + 600);
 
-        Assert.Equal(LeaveVerdict.Stay, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_200, View, StopAt + 1_200));
+        Assert.Equal(NodeStopDecision.Stay, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_200, View, StopAt + 1_200));
         Assert.True(assignments.IsEmptied(Leaving.Name, StopAt + 1_200));
     }
 
@@ -32,7 +32,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
         assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 0, View, StopAt);
         HearOthers(assignments, StopAt + 500);
 
-        Assert.Equal(LeaveVerdict.Go, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_000, View, StopAt + 1_000));
+        Assert.Equal(NodeStopDecision.Go, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_000, View, StopAt + 1_000));
     }
 
     [Fact]
@@ -42,11 +42,11 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
         HearOthers(assignments, StopAt);
         assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 0, View, StopAt + 100);
         assignments.Hear(Leaving.Master, Leaving.Name, StopAt + 1_000);
-        Assert.Equal(LeaveVerdict.Stay, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_000, View, StopAt + 1_100));
+        Assert.Equal(NodeStopDecision.Stay, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_000, View, StopAt + 1_100));
 
         HearOthers(assignments, StopAt + 4_000);
 
-        Assert.Equal(LeaveVerdict.Go, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 4_000, View, StopAt + 4_100));
+        Assert.Equal(NodeStopDecision.Go, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 4_000, View, StopAt + 4_100));
     }
 
     [Fact]
@@ -56,11 +56,11 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
 
         for (long waited = 0; waited < 7_000; waited += 500)
         {
-            Assert.Equal(LeaveVerdict.Stay, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, waited, View, StopAt + waited));
+            Assert.Equal(NodeStopDecision.Stay, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, waited, View, StopAt + waited));
         }
 
         HearOthers(assignments, StopAt + 7_000);
-        Assert.Equal(LeaveVerdict.Go, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 7_000, View, StopAt + 7_000));
+        Assert.Equal(NodeStopDecision.Go, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 7_000, View, StopAt + 7_000));
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
     {
         var assignments = Sentinel(turn: 0, startedAt: 0);
 
-        Assert.All(Leaving.Nodes, node => Assert.Equal(LeaveVerdict.Stay, assignments.MayLeave(node, Leaving.Name, 30_000, View, StopAt)));
+        Assert.All(Leaving.Nodes, node => Assert.Equal(NodeStopDecision.Stay, assignments.MayLeave(node, Leaving.Name, 30_000, View, StopAt)));
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
     {
         var assignments = Sentinel(turn: 0, startedAt: StopAt);
 
-        Assert.Equal(LeaveVerdict.Stay, assignments.MayLeave(Leaving.Master, Leaving.Name, 30_000, ClusterView.Unknown, StopAt + 500));
+        Assert.Equal(NodeStopDecision.Stay, assignments.MayLeave(Leaving.Master, Leaving.Name, 30_000, ClusterView.Unknown, StopAt + 500));
     }
 
     [Fact]
@@ -116,7 +116,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
             }
         }
 
-        Assert.Equal(LeaveVerdict.Stay, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 4_300, View, 4_300));
+        Assert.Equal(NodeStopDecision.Stay, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 4_300, View, 4_300));
     }
 
     [Fact]
@@ -125,7 +125,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
         var assignments = Sentinel(turn: 0, startedAt: 0);
         assignments.Tick(ClusterView.Unknown, isNew: true, StopAt);
 
-        Assert.Equal(LeaveVerdict.Go, assignments.MayLeave(Leaving.Master, Leaving.Name, 0, ClusterView.Unknown, StopAt));
+        Assert.Equal(NodeStopDecision.Go, assignments.MayLeave(Leaving.Master, Leaving.Name, 0, ClusterView.Unknown, StopAt));
     }
 
     [Fact]
@@ -135,12 +135,12 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
         assignments.Hear(Leaving.Replicas[1], Leaving.Name, StopAt);
         assignments.HearMemberState(Leaving.Replicas[1], isWhole: false, []);
         assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 0, View, StopAt);
-        Assert.Equal(LeaveVerdict.Stay, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_000, View, StopAt + 1_000));
+        Assert.Equal(NodeStopDecision.Stay, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_000, View, StopAt + 1_000));
 
         HearOthers(assignments, StopAt + 1_200);
         assignments.HearMemberState(Leaving.Replicas[1], isWhole: true, []);
 
-        Assert.Equal(LeaveVerdict.Go, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_300, View, StopAt + 1_300));
+        Assert.Equal(NodeStopDecision.Go, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_300, View, StopAt + 1_300));
     }
 
     [Fact]
@@ -148,26 +148,26 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
     {
         var assignments = Sentinel(turn: 0, startedAt: 0);
         var wiped = Leaving.Replicas[1];
-        LeaveVerdict? AskAfter(long waitedMs) => assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, waitedMs, View, StopAt + waitedMs);
+        NodeStopDecision? AskAfter(long waitedMs) => assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, waitedMs, View, StopAt + waitedMs);
         assignments.Hear(wiped, "", StopAt);
         AskAfter(0);
-        Assert.Equal(LeaveVerdict.Stay, AskAfter(1_000));
+        Assert.Equal(NodeStopDecision.Stay, AskAfter(1_000));
 
         HearOthers(assignments, StopAt + 1_500);
-        Assert.Equal(LeaveVerdict.Stay, AskAfter(1_600));
+        Assert.Equal(NodeStopDecision.Stay, AskAfter(1_600));
 
         HearOthers(assignments, StopAt + 3_000);
         assignments.HearMemberState(wiped, isWhole: true, []);
-        Assert.Equal(LeaveVerdict.Go, AskAfter(3_500));
+        Assert.Equal(NodeStopDecision.Go, AskAfter(3_500));
     }
 
     [Theory]
-    [InlineData(true, "shard1", LeaveVerdict.Stay)]
-    [InlineData(false, "shard2", LeaveVerdict.Stay)]
-    [InlineData(true, "shard2", LeaveVerdict.Go)]
-    [InlineData(false, null, LeaveVerdict.Go)]
+    [InlineData(true, "shard1", NodeStopDecision.Stay)]
+    [InlineData(false, "shard2", NodeStopDecision.Stay)]
+    [InlineData(true, "shard2", NodeStopDecision.Go)]
+    [InlineData(false, null, NodeStopDecision.Go)]
     public void A_shard_waits_for_another_whose_nodes_are_down_unless_the_cluster_is_stopping(
-        bool wereToldToStop, string? shardOfRunningNode, LeaveVerdict expected)
+        bool wereToldToStop, string? shardOfRunningNode, NodeStopDecision expected)
     {
         var assignments = Sentinel(turn: 0, startedAt: 0);
         var other = View.Shards[0];
@@ -207,7 +207,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
 
         assignments.Hear(other.Master, "", StopAt + 10_000);
 
-        Assert.Equal(LeaveVerdict.Stay, assignments.MayLeave(Leaving.Master, Leaving.Name, 1_000, view, StopAt + 11_000));
+        Assert.Equal(NodeStopDecision.Stay, assignments.MayLeave(Leaving.Master, Leaving.Name, 1_000, view, StopAt + 11_000));
     }
 
     [Fact]
@@ -231,7 +231,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
             assignments.MayLeave(node, Leaving.Name, 0, view, StopAt);
         }
 
-        Assert.Equal(LeaveVerdict.Go, assignments.MayLeave(Leaving.Master, Leaving.Name, 1_000, view, StopAt + 1_000));
+        Assert.Equal(NodeStopDecision.Go, assignments.MayLeave(Leaving.Master, Leaving.Name, 1_000, view, StopAt + 1_000));
 
         Assert.StartsWith("127.0.0.1:7000 may stop, but shard2 keeps its slots", Assert.Single(_log));
     }

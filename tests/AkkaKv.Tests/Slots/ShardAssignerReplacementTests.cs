@@ -138,7 +138,7 @@ public sealed class ShardAssignerReplacementTests : IShardAssignerHost
     {
         Start(inShard: Nodes, spares: []);
         var view = ViewOf(Nodes);
-        List<LeaveVerdict?> verdicts = [];
+        List<NodeStopDecision?> verdicts = [];
 
         while (_now < 10_000)
         {
@@ -146,7 +146,7 @@ public sealed class ShardAssignerReplacementTests : IShardAssignerHost
             verdicts = [.. Nodes[..3].Select(node => _assignments.MayLeave(node, Name, _now, view, _now))];
         }
 
-        Assert.DoesNotContain(LeaveVerdict.Stay, verdicts);
+        Assert.DoesNotContain(NodeStopDecision.Stay, verdicts);
         Assert.Equal(Names(Nodes[3..]), _members);
     }
 

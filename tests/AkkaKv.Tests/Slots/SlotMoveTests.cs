@@ -60,7 +60,7 @@ public sealed class SlotMoveTests
     [Fact]
     public void The_successor_of_a_source_master_does_not_serve_the_moving_slots()
     {
-        var rights = new SlotServingRights("a", leaseMaxMs: 100) { OwnMove = "m1" };
+        var rights = new SlotServingPolicy("a", leaseMaxMs: 100) { OwnMove = "m1" };
         rights.Learn(First.Begin(Move)!, now: 0);
         Assert.False(rights.IsMovedByAnother(10));
         rights.OwnMove = null;
@@ -71,7 +71,7 @@ public sealed class SlotMoveTests
     [Fact]
     public void Slots_that_were_handed_over_are_served_at_once()
     {
-        var rights = new SlotServingRights("b", leaseMaxMs: 100);
+        var rights = new SlotServingPolicy("b", leaseMaxMs: 100);
         rights.Learn(First.Begin(Move)!, now: 0);
         rights.Learn(First.Begin(Move)!.Complete("m1")!, now: 1);
         Assert.True(rights.Owns(10));

@@ -4,7 +4,7 @@ namespace AkkaKv.Tests.Slots;
 
 public sealed class SlotServingRightsTests
 {
-    private readonly SlotServingRights _rights = new("b", leaseMaxMs: 400);
+    private readonly SlotServingPolicy _rights = new("b", leaseMaxMs: 400);
     private readonly SlotMap _first = SlotMap.Even(["a", "b"]);
 
     [Fact]

@@ -53,7 +53,7 @@ internal static class BloomAddCommands
 
         Arguments args = context.Args;
         long itemsBefore = filter.View.Items;
-        OpenAggregate replies = context.Reply.BeginArray();
+        UnfinishedAggregateReply replies = context.Reply.BeginArray();
         int end = first;
         while (end < args.Count && AddItem(context, filter, args[end]) is FilterInsertResult.Added or FilterInsertResult.Present)
         {

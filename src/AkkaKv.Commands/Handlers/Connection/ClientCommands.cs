@@ -53,7 +53,7 @@ internal static class ClientCommands
 
         // For a blocked client, a router shows the CLIENT LIST line from the shard where the client is blocked, instead of the line from the shard that usually lists it.
         foreach (ClientSession session in sessions.Where(
-            session => RouterSessions.IsClientTo(context.Session, session) || session is { Router.Role: RouterLinkRole.Extra, Blocked: not null }))
+            session => RouterReconnectHistory.IsClientTo(context.Session, session) || session is { Router.Role: RouterLinkRole.Extra, Blocked: not null }))
         {
             ClientDescription.Append(text, session, context.NowMs, session == context.Session ? context.Args : default, context.Settings.RepliesAsRedis8);
             text.Append('\n');

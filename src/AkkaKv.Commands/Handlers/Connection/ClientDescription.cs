@@ -18,7 +18,7 @@ internal static class ClientDescription
     /// <param name="asRedis8">Whether the fields of Redis 8.8 are added.</param>
     public static void Append(StringBuilder text, ClientSession session, long nowMs, in Arguments running = default, bool asRedis8 = false)
     {
-        ConnectionBuffers buffers = session.Host.Buffers;
+        ConnectionBufferSizes buffers = session.Host.Buffers;
         long replyBytes = session.Output.Length;
         long queuedBytes = session.Transaction?.QueuedBytes ?? 0;
         string watched = asRedis8 ? string.Create(CultureInfo.InvariantCulture, $" watch={session.Watched.Count}") : "";

@@ -46,7 +46,7 @@ internal static class ClientKillCommand
         foreach (ClientSession session in context.Engine.Sessions.All)
         {
             // A router's client is normally matched only on the shard that lists it in CLIENT LIST, but that shard does not know that the client is blocked on this one.
-            bool counts = RouterSessions.IsClientTo(context.Session, session) || (wantsBlocked && session.Router is { Role: RouterLinkRole.Extra });
+            bool counts = RouterReconnectHistory.IsClientTo(context.Session, session) || (wantsBlocked && session.Router is { Role: RouterLinkRole.Extra });
             if (session.IsClosing || !counts || !chosen(session))
             {
                 continue;

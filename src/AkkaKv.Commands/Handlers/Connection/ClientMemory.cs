@@ -9,7 +9,7 @@ internal static class ClientMemory
     /// <summary>Bytes used by the session, its buffers and the state that the server keeps for it.</summary>
     public static long Of(ClientSession session)
     {
-        ConnectionBuffers buffers = session.Host.Buffers;
+        ConnectionBufferSizes buffers = session.Host.Buffers;
         return SessionMemory.SessionBytes + buffers.Received + buffers.ReceiveFree + buffers.Unsent + session.Output.Capacity + SessionMemory.OfState(session);
     }
 }

@@ -76,7 +76,7 @@ internal static class TrustedRouterCommands
         }
 
         // A shard that lost its passwords in a restart accepts any login. Such a login must not grant access to the other shards.
-        RouterSessions routers = context.Engine.Routers;
+        RouterReconnectHistory routers = context.Engine.Routers;
         bool isUnproven = context.IsWord(FirstArgument + 2, "NOPASS"u8) && !routers.HaveUsersChangedWithin(ageMs);
         if (context.Engine.Access.Find(name) is not { } user || routers.WasRemovedWithin(name, ageMs) || (isUnproven && !user.NeedsNoPassword))
         {
@@ -153,7 +153,7 @@ internal static class TrustedRouterCommands
         {
             context.Reply.Error(ErrorText.NoAuth);
         }
-        else if (context.Engine.CheckAccess(context.Session, row, request, AclOrigin.TopLevel) is { IsAllowed: false } denial)
+        else if (context.Engine.CheckAccess(context.Session, row, request, AclRequestOrigin.TopLevel) is { IsAllowed: false } denial)
         {
             context.Reply.Error(AclText.Bytes(denial.Error(row)));
         }

@@ -16,15 +16,15 @@ internal static class GeoPointCommands
     /// <summary>GEOADD key [NX|XX] [CH] longitude latitude member [...]. Replicas and subscribers see it as ZADD.</summary>
     public static void Add(CommandContext context)
     {
-        AddFlags flags = AddFlags.None;
+        ZAddFlags flags = ZAddFlags.None;
         int first = 2;
         for (; first < context.Args.Count; first++)
         {
-            AddFlags flag = context.IsWord(first, "NX"u8) ? AddFlags.OnlyNew
-                : context.IsWord(first, "XX"u8) ? AddFlags.OnlyPresent
-                : context.IsWord(first, "CH"u8) ? AddFlags.CountChanged
-                : AddFlags.None;
-            if (flag == AddFlags.None)
+            ZAddFlags flag = context.IsWord(first, "NX"u8) ? ZAddFlags.OnlyNew
+                : context.IsWord(first, "XX"u8) ? ZAddFlags.OnlyPresent
+                : context.IsWord(first, "CH"u8) ? ZAddFlags.CountChanged
+                : ZAddFlags.None;
+            if (flag == ZAddFlags.None)
             {
                 break;
             }
@@ -32,7 +32,7 @@ internal static class GeoPointCommands
             flags |= flag;
         }
 
-        const AddFlags Contradiction = AddFlags.OnlyNew | AddFlags.OnlyPresent;
+        const ZAddFlags Contradiction = ZAddFlags.OnlyNew | ZAddFlags.OnlyPresent;
         int members = (context.Args.Count - first) / 3;
         if ((context.Args.Count - first) % 3 != 0 || members == 0 || (flags & Contradiction) == Contradiction)
         {
@@ -40,7 +40,7 @@ internal static class GeoPointCommands
             return;
         }
 
-        AddedElement[] elements = new AddedElement[members];
+        ZAddElement[] elements = new ZAddElement[members];
         for (int i = 0; i < members; i++)
         {
             int at = first + (i * 3);
@@ -49,7 +49,7 @@ internal static class GeoPointCommands
                 return;
             }
 
-            elements[i] = new AddedElement(GeoCell.Of(point, GeoCell.MaxStep).Bits, at + 2);
+            elements[i] = new ZAddElement(GeoCell.Of(point, GeoCell.MaxStep).Bits, at + 2);
         }
 
         if (AddCommands.Add(context, flags, elements))
@@ -148,7 +148,7 @@ internal static class GeoPointCommands
         return true;
     }
 
-    private static void Propagate(CommandContext context, int first, AddedElement[] elements)
+    private static void Propagate(CommandContext context, int first, ZAddElement[] elements)
     {
         context.PropagateInstead(first + (elements.Length * 2));
         context.PropagateArgument("zadd"u8);
@@ -157,7 +157,7 @@ internal static class GeoPointCommands
             context.PropagateArgument(context.Args[i]);
         }
 
-        foreach (AddedElement element in elements)
+        foreach (ZAddElement element in elements)
         {
             context.PropagateArgument((long)element.Score);
             context.PropagateArgument(context.Args[element.MemberIndex]);

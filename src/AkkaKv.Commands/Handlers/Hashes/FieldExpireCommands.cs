@@ -29,7 +29,7 @@ internal static class FieldExpireCommands
     public static void Persist(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWrite(key, DataType.Hash, out Entry entry) || !FieldList.TryRead(context, 2, FieldList.NoCount, out int first))
+        if (!context.TryWrite(key, DataType.Hash, out Entry entry) || !HashFieldListParser.TryRead(context, 2, HashFieldListParser.NoCount, out int first))
         {
             return;
         }

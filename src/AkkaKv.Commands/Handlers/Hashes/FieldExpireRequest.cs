@@ -23,7 +23,7 @@ internal readonly record struct FieldExpireRequest(ExpiryConditions Conditions, 
 
         // Redis 7.4 requires a fixed argument order, and its errors name the first deviation from it.
         int fieldsAt = ConditionAt(context, FirstOption) == ExpiryConditions.None ? FirstOption : FirstOption + 1;
-        if (context.Settings.RepliesAsRedis8 || FieldList.TryRead(context, fieldsAt, NoCount, out _))
+        if (context.Settings.RepliesAsRedis8 || HashFieldListParser.TryRead(context, fieldsAt, NoCount, out _))
         {
             context.Reply.Error(error);
         }
@@ -41,7 +41,7 @@ internal readonly record struct FieldExpireRequest(ExpiryConditions Conditions, 
                 ExpiryConditions condition = ConditionAt(context, i);
                 if (condition == ExpiryConditions.None)
                 {
-                    return FieldOptions.Unknown(context.Args[i]);
+                    return HashFieldCommandOptions.Unknown(context.Args[i]);
                 }
 
                 request = request with { Conditions = request.Conditions | condition };
@@ -50,7 +50,7 @@ internal readonly record struct FieldExpireRequest(ExpiryConditions Conditions, 
 
             if (request.First != 0)
             {
-                return FieldOptions.FieldsTwice;
+                return HashFieldCommandOptions.FieldsTwice;
             }
 
             if (i + 2 >= context.Args.Count)
@@ -65,14 +65,14 @@ internal readonly record struct FieldExpireRequest(ExpiryConditions Conditions, 
 
             if (count > context.Args.Count - (i + 2))
             {
-                return FieldOptions.TooFewFields;
+                return HashFieldCommandOptions.TooFewFields;
             }
 
             request = request with { First = i + 2, Count = (int)count };
             i += 1 + (int)count;
         }
 
-        return request.First == 0 ? FieldOptions.NoFields
+        return request.First == 0 ? HashFieldCommandOptions.NoFields
             : AreCompatible(request.Conditions) ? null
             : "ERR Multiple condition flags specified";
     }

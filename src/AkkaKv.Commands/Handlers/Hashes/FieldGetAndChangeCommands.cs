@@ -12,7 +12,7 @@ internal static class FieldGetAndChangeCommands
     public static void GetAndDelete(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (context.TryWrite(key, DataType.Hash, out Entry entry) && FieldList.TryRead(context, 2, FieldList.NoCount, out int first))
+        if (context.TryWrite(key, DataType.Hash, out Entry entry) && HashFieldListParser.TryRead(context, 2, HashFieldListParser.NoCount, out int first))
         {
             ReplyAndRemove(context, context.DropExpiredFields(key, entry, first, 1), first, context.Args.Count);
         }
@@ -22,7 +22,7 @@ internal static class FieldGetAndChangeCommands
     public static void GetAndExpire(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWrite(key, DataType.Hash, out Entry entry) || !FieldOptions.TryRead(context, forSet: false, out FieldOptions options))
+        if (!context.TryWrite(key, DataType.Hash, out Entry entry) || !HashFieldCommandOptions.TryRead(context, forSet: false, out HashFieldCommandOptions options))
         {
             return;
         }

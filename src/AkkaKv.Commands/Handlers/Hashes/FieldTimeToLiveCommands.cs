@@ -20,7 +20,7 @@ internal static class FieldTimeToLiveCommands
     private static void Answer(CommandContext context, bool inSeconds, bool absolute)
     {
         if (!context.TryRead(context.Args[1], DataType.Hash, out Entry entry)
-            || !FieldList.TryRead(context, 2, FieldList.NoCount, out int first))
+            || !HashFieldListParser.TryRead(context, 2, HashFieldListParser.NoCount, out int first))
         {
             return;
         }

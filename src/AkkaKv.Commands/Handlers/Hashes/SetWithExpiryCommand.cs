@@ -12,7 +12,7 @@ internal static class SetWithExpiryCommand
     public static void Execute(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!FieldOptions.TryRead(context, forSet: true, out FieldOptions options) || !context.TryWrite(key, DataType.Hash, out Entry entry))
+        if (!HashFieldCommandOptions.TryRead(context, forSet: true, out HashFieldCommandOptions options) || !context.TryWrite(key, DataType.Hash, out Entry entry))
         {
             return;
         }
@@ -59,7 +59,7 @@ internal static class SetWithExpiryCommand
         context.Reply.Integer(1);
     }
 
-    private static bool Allows(CommandContext context, FieldOptions options, Entry entry)
+    private static bool Allows(CommandContext context, HashFieldCommandOptions options, Entry entry)
     {
         if (!Holds(options.OfKey, entry.Exists))
         {
@@ -80,7 +80,7 @@ internal static class SetWithExpiryCommand
     private static bool Holds(ExistenceCondition wanted, bool exists) => wanted != (exists ? ExistenceCondition.Absent : ExistenceCondition.Present);
 
     /// <summary>The expiry time is in the past: subscribers see the fields set and removed, and replicas get only the removal.</summary>
-    private static void Remove(CommandContext context, FieldOptions options, HashEditor hash, ChangedFields changed)
+    private static void Remove(CommandContext context, HashFieldCommandOptions options, HashEditor hash, ChangedFields changed)
     {
         for (int i = options.First; i < options.End && hash.View.Count > 0; i += 2)
         {
@@ -92,7 +92,7 @@ internal static class SetWithExpiryCommand
     }
 
     /// <summary>HSET clears a field's expiry, so kept expiry times are propagated again after it.</summary>
-    private static void PropagateValues(CommandContext context, FieldOptions options, HashEditor hash)
+    private static void PropagateValues(CommandContext context, HashFieldCommandOptions options, HashEditor hash)
     {
         ReadOnlySpan<byte> key = context.Args[1];
         context.PropagateInstead(2 + options.End - options.First);

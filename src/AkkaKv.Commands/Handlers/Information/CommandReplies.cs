@@ -168,7 +168,7 @@ internal static class CommandReplies
                 continue;
             }
 
-            string[] flags = KeyFlags.For(row, spec, request).Split(' ', StringSplitOptions.RemoveEmptyEntries);
+            string[] flags = RequestKeyAccessFlags.For(row, spec, request).Split(' ', StringSplitOptions.RemoveEmptyEntries);
             reply.Array(2);
             reply.Bulk(request[position]);
             reply.Set(flags.Length);

@@ -30,7 +30,7 @@ internal sealed class InfoText
     public void Memory(string name, long bytes)
     {
         Field(name, bytes);
-        Field(name + "_human", Protocol.HumanSize.Format(bytes));
+        Field(name + "_human", Protocol.ByteSizeFormatter.Format(bytes));
     }
 
     public override string ToString() => _text.ToString();

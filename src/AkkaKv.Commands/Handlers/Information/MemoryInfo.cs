@@ -14,7 +14,7 @@ internal static class MemoryInfo
         CommandEngine engine = context.Engine;
         ProcessCounters counters = engine.Server.GetCounters();
         var memory = MemoryBreakdown.Of(engine);
-        StoreMemory store = memory.Store;
+        StoreMemoryUsage store = memory.Store;
         text.Section("Memory");
         text.Memory("used_memory", memory.Used);
         text.Memory("used_memory_rss", memory.Resident);

@@ -73,7 +73,7 @@ internal static class ServerInfo
         text.Section("Clients");
         text.Field("connected_clients", context.Session.Router is null
             ? engine.Sessions.ClientCount
-            : engine.Sessions.All.Count(session => session.Kind == SessionKind.Normal && RouterSessions.IsClientTo(context.Session, session)));
+            : engine.Sessions.All.Count(session => session.Kind == SessionKind.Normal && RouterReconnectHistory.IsClientTo(context.Session, session)));
         text.Field("cluster_connections", 0);
         text.Field("maxclients", engine.Settings.MaxClients);
         text.Field("client_recent_max_input_buffer", maxInput);
@@ -105,7 +105,7 @@ internal static class ServerInfo
         CommandEngine engine = context.Engine;
         PersistenceFacts facts = engine.Server.GetPersistence();
         LoadingFacts? loading = engine.Server.Loading;
-        ExternalCounters counted = ExternalCounters.SinceReset(engine);
+        NonResettableCounters counted = NonResettableCounters.SinceReset(engine);
         text.Section("Persistence");
         text.Flag("loading", loading is not null);
         text.Field("async_loading", 0);
@@ -135,7 +135,7 @@ internal static class ServerInfo
         text.Field("loading_eta_seconds", share > 0 ? (long)Math.Ceiling(elapsedSeconds * (1 - share) / share) : 1);
     }
 
-    private static void WriteAof(AofFacts facts, in ExternalCounters counted, InfoText text)
+    private static void WriteAof(AofFacts facts, in NonResettableCounters counted, InfoText text)
     {
         text.Flag("aof_enabled", facts.IsEnabled);
         text.Flag("aof_rewrite_in_progress", facts.RewriteInProgress);

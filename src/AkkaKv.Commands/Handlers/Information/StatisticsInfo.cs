@@ -14,7 +14,7 @@ internal static class StatisticsInfo
         CommandEngine engine = context.Engine;
         ServerStatistics statistics = engine.Statistics;
         ProcessCounters counters = engine.Server.GetCounters();
-        ExternalCounters counted = ExternalCounters.SinceReset(engine);
+        NonResettableCounters counted = NonResettableCounters.SinceReset(engine);
         text.Section("Stats");
         text.Field("total_connections_received", statistics.ConnectionsReceived);
         text.Field("total_commands_processed", statistics.CommandsProcessed);
@@ -75,12 +75,12 @@ internal static class StatisticsInfo
         text.Field("eventloop_duration_sum", (long)statistics.TurnTime.TotalMicroseconds);
         text.Field("instantaneous_eventloop_cycles_per_sec", statistics.Turns.PerSecond);
         text.Field("instantaneous_eventloop_duration_usec", statistics.TurnMicroseconds.PerSecond / Math.Max(1, statistics.Turns.PerSecond));
-        text.Field("acl_access_denied_auth", engine.Access.Log.TotalOf(AclReason.Login));
-        text.Field("acl_access_denied_cmd", engine.Access.Log.TotalOf(AclReason.Command));
-        text.Field("acl_access_denied_key", engine.Access.Log.TotalOf(AclReason.Key));
-        text.Field("acl_access_denied_channel", engine.Access.Log.TotalOf(AclReason.Channel));
-        text.Field("acl_access_denied_db", engine.Access.Log.TotalOf(AclReason.Database));
-        text.Field("acl_access_denied_tls_cert", engine.Access.Log.TotalOf(AclReason.Certificate));
+        text.Field("acl_access_denied_auth", engine.Access.Log.TotalOf(AclDenialReason.Login));
+        text.Field("acl_access_denied_cmd", engine.Access.Log.TotalOf(AclDenialReason.Command));
+        text.Field("acl_access_denied_key", engine.Access.Log.TotalOf(AclDenialReason.Key));
+        text.Field("acl_access_denied_channel", engine.Access.Log.TotalOf(AclDenialReason.Channel));
+        text.Field("acl_access_denied_db", engine.Access.Log.TotalOf(AclDenialReason.Database));
+        text.Field("acl_access_denied_tls_cert", engine.Access.Log.TotalOf(AclDenialReason.Certificate));
 
         // Fields that Redis lacks: the number of garbage collections and their pause times.
         text.Field("gc_collections", counters.Collections);

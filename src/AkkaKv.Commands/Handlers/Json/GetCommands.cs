@@ -69,7 +69,7 @@ internal static class GetCommands
             return;
         }
 
-        var limit = new ReplyLimit(request);
+        var limit = new JsonReplySizeLimit(request);
         context.Reply.Array(last - 1);
         for (int i = 1; i < last; i++)
         {
@@ -114,7 +114,7 @@ internal static class GetCommands
             return;
         }
 
-        var limit = new ReplyLimit(request);
+        var limit = new JsonReplySizeLimit(request);
         limit.Add(entry);
         context.Reply.Array(request.Matches.Count);
         for (int i = 0; i < request.Matches.Count && limit.MayContinue(); i++)
@@ -134,7 +134,7 @@ internal static class GetCommands
             return;
         }
 
-        var limit = new ReplyLimit(request);
+        var limit = new JsonReplySizeLimit(request);
         limit.Add(entry);
         request.UseDocument(entry);
         if (format != ReplyFormat.Text)
@@ -239,7 +239,7 @@ internal static class GetCommands
     }
 
     /// <summary>Replies with an array of matches for each path, whether JSONPath or legacy.</summary>
-    private static void ReplyExpanded(in JsonRequest request, scoped ReadOnlySpan<int> paths, ReplyFormat format, in JsonFormat layout, in ReplyLimit limit)
+    private static void ReplyExpanded(in JsonRequest request, scoped ReadOnlySpan<int> paths, ReplyFormat format, in JsonFormat layout, in JsonReplySizeLimit limit)
     {
         foreach (int path in paths)
         {
@@ -269,7 +269,7 @@ internal static class GetCommands
         }
     }
 
-    private static bool TryReplyExpanded(in JsonRequest request, JsonValue value, ReplyFormat format, in JsonFormat layout, in ReplyLimit limit)
+    private static bool TryReplyExpanded(in JsonRequest request, JsonValue value, ReplyFormat format, in JsonFormat layout, in JsonReplySizeLimit limit)
     {
         if (!JsonReplies.IsText(format, value))
         {
@@ -282,7 +282,7 @@ internal static class GetCommands
     }
 
     /// <summary>Evaluates a JSON path after part of the reply has already been written.</summary>
-    private static bool TrySelectInReply(in JsonRequest request, in ReplyLimit limit)
+    private static bool TrySelectInReply(in JsonRequest request, in JsonReplySizeLimit limit)
     {
         JsonPathEvaluator evaluator = request.Workspace.Evaluator;
         if (evaluator.TrySelect(request.Path, withLocations: false))

@@ -72,7 +72,7 @@ internal static class InspectionCommands
             return;
         }
 
-        var limit = new ReplyLimit(request);
+        var limit = new JsonReplySizeLimit(request);
         limit.Add(entry);
         for (int i = 0, count = BeginReply(request); i < count && limit.MayContinue(); i++)
         {

@@ -23,7 +23,7 @@ internal static class EnumerationCommands
     /// <summary>KEYS pattern.</summary>
     public static void Keys(CommandContext context)
     {
-        OpenAggregate array = context.Reply.BeginArray();
+        UnfinishedAggregateReply array = context.Reply.BeginArray();
         KeyCollector collector = new()
         {
             Reply = context.Reply,

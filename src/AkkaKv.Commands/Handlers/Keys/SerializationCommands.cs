@@ -128,7 +128,7 @@ internal static class SerializationCommands
     private static void Propagate(CommandContext context, Entry entry, RestoreOptions options)
     {
         bool isRelative = entry.ExpireAtMs != Database.NoExpiry && !options.IsAbsolute;
-        if (Dialects.FeatureOf(entry) == ValueFeature.FieldExpiry)
+        if (DialectCapabilities.FeatureOf(entry) == ValueFeature.FieldExpiry)
         {
             PropagateRestore(context, entry, DumpPayload.CreateHashWithoutExpiries(entry).Span, isRelative);
             PropagateFieldExpiries(context, entry);

@@ -140,7 +140,7 @@ internal static class PositionCommand
     {
         private readonly ReplyWriter _reply;
         private readonly long _wanted;
-        private readonly OpenAggregate _array;
+        private readonly UnfinishedAggregateReply _array;
         private long _skipped;
         private long _found;
 

@@ -167,7 +167,7 @@ internal static class FunctionCommands
     public static void Statistics(CommandContext context)
     {
         ScriptEngine scripts = context.Engine.Scripts;
-        ScriptRun running = scripts.Running;
+        RunningScript running = scripts.Running;
         if (running is { Name: not null, IsEval: true })
         {
             context.Reply.Error(ErrorText.BusyWith(isEval: true));

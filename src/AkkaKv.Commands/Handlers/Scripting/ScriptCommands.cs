@@ -67,7 +67,7 @@ internal static class ScriptCommands
     /// <summary>Ends the running script, or the running function.</summary>
     public static void Kill(CommandContext context, bool isEval)
     {
-        ScriptRun running = context.Engine.Scripts.Running;
+        RunningScript running = context.Engine.Scripts.Running;
         if (running.Caller is not { } caller)
         {
             context.Reply.Error("NOTBUSY No scripts in execution right now."u8);

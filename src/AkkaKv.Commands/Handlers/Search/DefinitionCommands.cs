@@ -33,7 +33,7 @@ internal static class DefinitionCommands
 
     public static void Alter(CommandContext context)
     {
-        CatalogEntry entry = context.FindIndex(1, SearchCommand.UnknownIndex);
+        SearchIndexCatalogEntry entry = context.FindIndex(1, SearchCommand.UnknownIndex);
         context.Engine.Indexes.Rebuild(entry, DefinitionParser.Alter(entry.Definition, context.Args));
         BuildFirstSlice(context, entry);
         context.Changed();
@@ -100,7 +100,7 @@ internal static class DefinitionCommands
     }
 
     /// <summary>Runs the first time slice of the index build at once, so that an index over few keys is complete before the reply.</summary>
-    private static void BuildFirstSlice(CommandContext context, CatalogEntry entry)
+    private static void BuildFirstSlice(CommandContext context, SearchIndexCatalogEntry entry)
     {
         long until = context.Engine.Server.TimestampNanoseconds + FirstSliceNanoseconds;
         while (!entry.IsBuilt && context.Engine.Server.TimestampNanoseconds < until && context.Engine.Indexes.Updates.WorkSome(context.NowMs))

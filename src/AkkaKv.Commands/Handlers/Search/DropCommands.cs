@@ -40,11 +40,11 @@ internal static class DropCommands
 
     private static void Drop(CommandContext context, bool deletesDocuments)
     {
-        CatalogEntry entry = context.FindIndex(1, "Unknown Index name");
+        SearchIndexCatalogEntry entry = context.FindIndex(1, "Unknown Index name");
         List<byte[]> keys = [];
         if (deletesDocuments && !context.IsFromMaster)
         {
-            IndexAccess.Require(context.Session, context.Row, entry.Definition, KeyPermissions.Write);
+            SearchIndexPermissionCheck.Require(context.Session, context.Row, entry.Definition, KeyPermissions.Write);
             keys = FindKeys(context, entry);
         }
 
@@ -67,7 +67,7 @@ internal static class DropCommands
     }
 
     /// <summary>The keys of this shard that the complete index would contain. The command is atomic, so this is not done in slices.</summary>
-    private static List<byte[]> FindKeys(CommandContext context, CatalogEntry entry)
+    private static List<byte[]> FindKeys(CommandContext context, SearchIndexCatalogEntry entry)
     {
         while (!entry.IsBuilt)
         {

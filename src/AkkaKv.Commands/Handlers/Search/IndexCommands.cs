@@ -10,9 +10,9 @@ internal static class IndexCommands
 {
     public static void List(CommandContext context)
     {
-        IReadOnlyCollection<CatalogEntry> all = context.Engine.Indexes.All;
+        IReadOnlyCollection<SearchIndexCatalogEntry> all = context.Engine.Indexes.All;
         context.Reply.Set(all.Count);
-        foreach (CatalogEntry entry in all)
+        foreach (SearchIndexCatalogEntry entry in all)
         {
             byte[] name = Encoding.Latin1.GetBytes(entry.Definition.Name);
             if (name.AsSpan().ContainsAny((byte)'\r', (byte)'\n'))
@@ -28,7 +28,7 @@ internal static class IndexCommands
 
     public static void Info(CommandContext context)
     {
-        CatalogEntry entry = context.FindIndex(1, SearchCommand.UnknownIndex);
+        SearchIndexCatalogEntry entry = context.FindIndex(1, SearchCommand.UnknownIndex);
         context.Engine.Indexes.Updates.Apply(context.NowMs);
         CursorTable cursors = context.Engine.Indexes.Cursors;
         var usage = new IndexUsage(entry.Queries, cursors.CountOf(entry.Definition.Name), CursorTable.CountMax, cursors.Count);

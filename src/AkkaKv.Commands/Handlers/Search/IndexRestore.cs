@@ -20,11 +20,11 @@ internal static class IndexRestore
             throw new SearchException("ERR syntax error");
         }
 
-        var wanted = IndexSet.Of(IndexPayload.Read(context.Args[1]) ?? throw new SearchException("ERR The payload is not a list of index definitions"));
-        IndexSet present = Present(context);
+        var wanted = IndexDefinitionSet.Of(IndexPayload.Read(context.Args[1]) ?? throw new SearchException("ERR The payload is not a list of index definitions"));
+        IndexDefinitionSet present = Present(context);
         foreach (IndexDefinition definition in wanted.Definitions.Concat(present.Definitions))
         {
-            IndexAccess.Require(context.Session, context.Row, definition, KeyPermissions.Read);
+            SearchIndexPermissionCheck.Require(context.Session, context.Row, definition, KeyPermissions.Read);
         }
 
         wanted = keepsOthers ? wanted.Union(present) : wanted;
@@ -49,17 +49,17 @@ internal static class IndexRestore
     {
         if (!HasSlots(context))
         {
-            Replace(context, Present(context), IndexSet.Empty);
+            Replace(context, Present(context), IndexDefinitionSet.Empty);
         }
     }
 
-    private static IndexSet Present(CommandContext context) => IndexSet.Of(context.Engine.Indexes.GetDefinitionRequests());
+    private static IndexDefinitionSet Present(CommandContext context) => IndexDefinitionSet.Of(context.Engine.Indexes.GetDefinitionRequests());
 
     private static bool HasSlots(CommandContext context) =>
         context.Engine.Cluster is { View.Map: { } map } cluster && map.RangesOf(cluster.ShardName).Count > 0;
 
     /// <summary>Replaces the present index definitions with the wanted ones, and propagates only the differences as ordinary commands.</summary>
-    private static void Replace(CommandContext context, IndexSet present, IndexSet wanted)
+    private static void Replace(CommandContext context, IndexDefinitionSet present, IndexDefinitionSet wanted)
     {
         context.Engine.Indexes.ReplaceDefinitions(wanted.Requests);
         foreach (byte[][] change in wanted.ChangesFrom(present))

@@ -29,10 +29,10 @@ internal static class SearchCommand
     public static string Name(this CommandContext context, int position) => Encoding.Latin1.GetString(context.Args[position]);
 
     /// <summary>The index that an argument names, if the user may read its keys.</summary>
-    public static CatalogEntry FindIndex(this CommandContext context, int position, string unknown)
+    public static SearchIndexCatalogEntry FindIndex(this CommandContext context, int position, string unknown)
     {
-        CatalogEntry entry = context.Engine.Indexes.Find(context.Name(position)) ?? throw new SearchException(unknown);
-        IndexAccess.Require(context.Session, context.Row, entry.Definition, KeyPermissions.Read);
+        SearchIndexCatalogEntry entry = context.Engine.Indexes.Find(context.Name(position)) ?? throw new SearchException(unknown);
+        SearchIndexPermissionCheck.Require(context.Session, context.Row, entry.Definition, KeyPermissions.Read);
         return entry;
     }
 

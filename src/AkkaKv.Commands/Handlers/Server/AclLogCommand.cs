@@ -61,18 +61,18 @@ internal static class AclLogCommand
         reply.Bulk("reason"u8);
         reply.Bulk(entry.Reason switch
         {
-            AclReason.Key => "key"u8,
-            AclReason.Channel => "channel"u8,
-            AclReason.Database => "database"u8,
-            AclReason.Login => "auth"u8,
-            AclReason.Certificate => "tls-cert"u8,
+            AclDenialReason.Key => "key"u8,
+            AclDenialReason.Channel => "channel"u8,
+            AclDenialReason.Database => "database"u8,
+            AclDenialReason.Login => "auth"u8,
+            AclDenialReason.Certificate => "tls-cert"u8,
             _ => "command"u8,
         });
         reply.Bulk("context"u8);
         reply.Bulk(entry.Origin switch
         {
-            AclOrigin.Transaction => "multi"u8,
-            AclOrigin.Script => "lua"u8,
+            AclRequestOrigin.Transaction => "multi"u8,
+            AclRequestOrigin.Script => "lua"u8,
             _ => "toplevel"u8,
         });
         reply.Bulk("object"u8);

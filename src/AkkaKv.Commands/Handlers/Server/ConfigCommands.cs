@@ -74,7 +74,7 @@ internal static class ConfigCommands
 
     public static void ResetStatistics(CommandContext context)
     {
-        context.Engine.Statistics.Reset(ExternalCounters.Read(context.Engine));
+        context.Engine.Statistics.Reset(NonResettableCounters.Read(context.Engine));
         context.Engine.LazyFree.ResetStatistics();
         context.Engine.MemoryLimit.ResetStatistics();
         context.Engine.Slots.Usage.Reset();

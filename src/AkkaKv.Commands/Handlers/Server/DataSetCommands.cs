@@ -25,7 +25,7 @@ internal static class DataSetCommands
         }
 
         Database database = context.Database;
-        FlushNotice.Record(context, $"FLUSHDB of database {database.Index}", database.Count);
+        FlushAuditRecorder.Record(context, $"FLUSHDB of database {database.Index}", database.Count);
         if (database.Index == 0)
         {
             DropIndexes(context);
@@ -46,7 +46,7 @@ internal static class DataSetCommands
             return;
         }
 
-        FlushNotice.Record(context, "FLUSHALL", Enumerable.Range(0, context.Store.DatabaseCount).Sum(index => (long)context.Store[index].Count));
+        FlushAuditRecorder.Record(context, "FLUSHALL", Enumerable.Range(0, context.Store.DatabaseCount).Sum(index => (long)context.Store[index].Count));
         DropIndexes(context);
         for (int i = 0; i < context.Store.DatabaseCount; i++)
         {

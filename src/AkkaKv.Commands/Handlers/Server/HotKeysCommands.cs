@@ -66,7 +66,7 @@ internal static class HotKeysCommands
 
     private static List<(string Name, long Value)> Totals(HotKeys hot, long nowMs)
     {
-        List<(string Name, HotKeysTotal Total)> scopes = [("all-commands-all-slots", hot.All)];
+        List<(string Name, HotKeysCostTotals Total)> scopes = [("all-commands-all-slots", hot.All)];
         if (hot.Options.Slots is not null)
         {
             scopes.Insert(0, ("all-commands-selected-slots", hot.Selected));
@@ -117,7 +117,7 @@ internal static class HotKeysCommands
         }
     }
 
-    private static void WriteKeys(ReplyWriter reply, ReadOnlySpan<byte> name, HeaviestKeys? keys, int count, int unit)
+    private static void WriteKeys(ReplyWriter reply, ReadOnlySpan<byte> name, HeavyKeySketch? keys, int count, int unit)
     {
         if (keys is null)
         {

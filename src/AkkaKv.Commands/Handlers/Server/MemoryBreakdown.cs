@@ -14,7 +14,7 @@ namespace AkkaKv.Commands.Handlers.Server;
 internal sealed record MemoryBreakdown
 {
     /// <summary>The layout of the data's memory.</summary>
-    public required StoreMemory Store { get; init; }
+    public required StoreMemoryUsage Store { get; init; }
 
     /// <summary>The memory of the tables at startup.</summary>
     public required long Startup { get; init; }

@@ -51,7 +51,7 @@ internal static class MemoryCommands
     /// <summary>Reports the data allocator's usage for each block size.</summary>
     public static void AllocatorStatistics(CommandContext context)
     {
-        StoreMemory memory = context.Store.DescribeMemory();
+        StoreMemoryUsage memory = context.Store.DescribeMemory();
         var text = new StringBuilder();
         text.Append(
             CultureInfo.InvariantCulture,

@@ -28,8 +28,8 @@ internal static class MemoryDoctor
 
         string state = string.Create(
             CultureInfo.InvariantCulture,
-            $"{memory.Keys} keys; {HumanSize.Format(memory.Used)} used, including {HumanSize.Format(memory.DataSet)} for keys and values; "
-                + $"{HumanSize.Format(memory.Resident)} resident.\n");
+            $"{memory.Keys} keys; {ByteSizeFormatter.Format(memory.Used)} used, including {ByteSizeFormatter.Format(memory.DataSet)} for keys and values; "
+                + $"{ByteSizeFormatter.Format(memory.Resident)} resident.\n");
         return findings.Count == 0
             ? state + "No problem found.\n"
             : state + string.Concat(findings.Select(finding => "* " + finding + "\n"));
@@ -70,40 +70,40 @@ internal static class MemoryDoctor
         if (peak > memory.Used * 3 / 2)
         {
             findings.Add(
-                $"Memory was at {HumanSize.Format(peak)} once, more than one and a half times what it is now. "
+                $"Memory was at {ByteSizeFormatter.Format(peak)} once, more than one and a half times what it is now. "
                     + $"That explains a resident size that is high for a few seconds; MEMORY PURGE gives free pages back at once.");
         }
 
         if (memory.Fragmentation > 1.4 && memory.Store.Active - memory.Store.Used > 10 * Mega)
         {
             findings.Add(
-                $"{HumanSize.Format(memory.Store.Active - memory.Store.Used)} are lost to fragmentation, because many keys were removed. "
+                $"{ByteSizeFormatter.Format(memory.Store.Active - memory.Store.Used)} are lost to fragmentation, because many keys were removed. "
                 + (engine.Settings.ActiveDefrag ? "Defragmentation is reclaiming them." : "Reclaim them with CONFIG SET activedefrag yes."));
         }
 
         if (memory.Store.Resident - memory.Store.Active > Math.Max(10 * Mega, memory.Store.Active / 10))
         {
             findings.Add(
-                $"{HumanSize.Format(memory.Store.Resident - memory.Store.Active)} are free and kept for reuse; they go back to the system gradually, "
+                $"{ByteSizeFormatter.Format(memory.Store.Resident - memory.Store.Active)} are free and kept for reuse; they go back to the system gradually, "
                     + $"or at once with MEMORY PURGE.");
         }
 
         if (memory.ReplicaClients > 10 * Mega && memory.ReplicaClients > memory.Used / 10)
         {
-            findings.Add($"{HumanSize.Format(memory.ReplicaClients)} wait for replicas that lag: look at their network and at client-output-buffer-limit.");
+            findings.Add($"{ByteSizeFormatter.Format(memory.ReplicaClients)} wait for replicas that lag: look at their network and at client-output-buffer-limit.");
         }
 
         if (memory.NormalClients > 10 * Mega && memory.NormalClients > memory.Used / 10)
         {
             findings.Add(
-                $"Client connections use {HumanSize.Format(memory.NormalClients)}. Check tot-mem in CLIENT LIST, and use client-output-buffer-limit to limit "
+                $"Client connections use {ByteSizeFormatter.Format(memory.NormalClients)}. Check tot-mem in CLIENT LIST, and use client-output-buffer-limit to limit "
                     + $"clients that do not read their replies.");
         }
 
         if (memory.Snapshots > memory.Used / 4)
         {
             findings.Add(
-                $"Running snapshots keep {HumanSize.Format(memory.Snapshots)} of old values, because much is written while they run. "
+                $"Running snapshots keep {ByteSizeFormatter.Format(memory.Snapshots)} of old values, because much is written while they run. "
                     + $"A replica that loads slowly is the usual reason.");
         }
     }

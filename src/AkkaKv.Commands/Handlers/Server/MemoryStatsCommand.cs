@@ -13,7 +13,7 @@ internal static class MemoryStatsCommand
     {
         CommandEngine engine = context.Engine;
         var memory = MemoryBreakdown.Of(engine);
-        StoreMemory store = memory.Store;
+        StoreMemoryUsage store = memory.Store;
         ReplyWriter reply = context.Reply;
         bool asRedis8 = context.Settings.RepliesAsRedis8;
         int databases = 0;

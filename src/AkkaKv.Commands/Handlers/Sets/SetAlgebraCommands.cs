@@ -44,7 +44,7 @@ internal static class SetAlgebraCommands
         }
 
         sets.SortBySize(from: 0, descending: false);
-        OpenAggregate reply = context.Reply.BeginArray();
+        UnfinishedAggregateReply reply = context.Reply.BeginArray();
         long count = 0;
         foreach (Element member in sets.Set(0))
         {

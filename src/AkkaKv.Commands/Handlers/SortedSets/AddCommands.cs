@@ -11,13 +11,13 @@ internal static class AddCommands
     private const int StackElementsMax = 16;
 
     /// <summary>ZADD key [NX|XX] [GT|LT] [CH] [INCR] score member [score member ...].</summary>
-    public static void Add(CommandContext context) => Add(context, AddFlags.None);
+    public static void Add(CommandContext context) => Add(context, ZAddFlags.None);
 
     /// <summary>ZINCRBY key increment member: the new score.</summary>
-    public static void IncrementBy(CommandContext context) => Add(context, AddFlags.Increment);
+    public static void IncrementBy(CommandContext context) => Add(context, ZAddFlags.Increment);
 
     /// <summary>Adds parsed elements for any command and replies like ZADD. Returns whether anything changed.</summary>
-    public static bool Add(CommandContext context, AddFlags flags, ReadOnlySpan<AddedElement> elements)
+    public static bool Add(CommandContext context, ZAddFlags flags, ReadOnlySpan<ZAddElement> elements)
     {
         if (!context.TryWrite(context.Args[1], DataType.ZSet, out Entry entry))
         {
@@ -25,7 +25,7 @@ internal static class AddCommands
         }
 
         AddResult result = default;
-        if (entry.Exists || (flags & AddFlags.OnlyPresent) == 0)
+        if (entry.Exists || (flags & ZAddFlags.OnlyPresent) == 0)
         {
             ReadOnlySpan<byte> key = context.Args[1];
             SortedSetEditor editor = entry.Exists ? context.Database.EditSortedSet(entry) : context.Database.CreateSortedSet(key);
@@ -40,7 +40,7 @@ internal static class AddCommands
                 editor.Expand();
             }
 
-            foreach (AddedElement element in elements)
+            foreach (ZAddElement element in elements)
             {
                 AddOne(editor, context.Args[element.MemberIndex], element.Score, flags, ref result);
             }
@@ -53,16 +53,16 @@ internal static class AddCommands
     }
 
     /// <summary>All scores are read before anything changes.</summary>
-    private static void Add(CommandContext context, AddFlags flags)
+    private static void Add(CommandContext context, ZAddFlags flags)
     {
-        if (!AddOptions.TryRead(context, ref flags, out int first))
+        if (!ZAddOptionParser.TryRead(context, ref flags, out int first))
         {
             return;
         }
 
         int count = (context.Args.Count - first) / 2;
-        AddedElement[]? rented = count > StackElementsMax ? ArrayPool<AddedElement>.Shared.Rent(count) : null;
-        Span<AddedElement> elements = (rented ?? stackalloc AddedElement[StackElementsMax])[..count];
+        ZAddElement[]? rented = count > StackElementsMax ? ArrayPool<ZAddElement>.Shared.Rent(count) : null;
+        Span<ZAddElement> elements = (rented ?? stackalloc ZAddElement[StackElementsMax])[..count];
         if (TryReadElements(context, first, elements))
         {
             Add(context, flags, elements);
@@ -70,11 +70,11 @@ internal static class AddCommands
 
         if (rented is not null)
         {
-            ArrayPool<AddedElement>.Shared.Return(rented);
+            ArrayPool<ZAddElement>.Shared.Return(rented);
         }
     }
 
-    private static bool TryReadElements(CommandContext context, int first, Span<AddedElement> elements)
+    private static bool TryReadElements(CommandContext context, int first, Span<ZAddElement> elements)
     {
         for (int i = 0; i < elements.Length; i++)
         {
@@ -84,18 +84,18 @@ internal static class AddCommands
                 return false;
             }
 
-            elements[i] = new AddedElement(score, at + 1);
+            elements[i] = new ZAddElement(score, at + 1);
         }
 
         return true;
     }
 
-    private static void AddOne(SortedSetEditor editor, ReadOnlySpan<byte> member, double score, AddFlags flags, ref AddResult result)
+    private static void AddOne(SortedSetEditor editor, ReadOnlySpan<byte> member, double score, ZAddFlags flags, ref AddResult result)
     {
         SortedSetElement element = editor.Find(member);
         if (!element.Exists)
         {
-            if ((flags & AddFlags.OnlyPresent) == 0)
+            if ((flags & ZAddFlags.OnlyPresent) == 0)
             {
                 editor.Add(member, score);
                 result.Added++;
@@ -105,19 +105,19 @@ internal static class AddCommands
             return;
         }
 
-        if ((flags & AddFlags.OnlyNew) != 0)
+        if ((flags & ZAddFlags.OnlyNew) != 0)
         {
             return;
         }
 
-        score = (flags & AddFlags.Increment) != 0 ? score + element.Score : score;
+        score = (flags & ZAddFlags.Increment) != 0 ? score + element.Score : score;
         if (double.IsNaN(score))
         {
             result.IsNotANumber = true;
             return;
         }
 
-        if (((flags & AddFlags.OnlyLess) != 0 && score >= element.Score) || ((flags & AddFlags.OnlyGreater) != 0 && score <= element.Score))
+        if (((flags & ZAddFlags.OnlyLess) != 0 && score >= element.Score) || ((flags & ZAddFlags.OnlyGreater) != 0 && score <= element.Score))
         {
             return;
         }
@@ -130,26 +130,26 @@ internal static class AddCommands
         }
     }
 
-    private static void Complete(CommandContext context, ReadOnlySpan<byte> key, AddFlags flags, AddResult result)
+    private static void Complete(CommandContext context, ReadOnlySpan<byte> key, ZAddFlags flags, AddResult result)
     {
         int changes = result.Added + result.Changed;
         if (changes > 0)
         {
             context.SignalModified(key);
             context.SignalChanged(changes - 1);
-            context.NotifyKeyspaceEvent(KeyspaceEvents.SortedSet, (flags & AddFlags.Increment) != 0 ? "zincr"u8 : "zadd"u8, key);
+            context.NotifyKeyspaceEvent(KeyspaceEvents.SortedSet, (flags & ZAddFlags.Increment) != 0 ? "zincr"u8 : "zadd"u8, key);
         }
     }
 
-    private static void Answer(CommandContext context, AddFlags flags, AddResult result)
+    private static void Answer(CommandContext context, ZAddFlags flags, AddResult result)
     {
         if (result.IsNotANumber)
         {
             context.Reply.Error("ERR resulting score is not a number (NaN)"u8);
         }
-        else if ((flags & AddFlags.Increment) == 0)
+        else if ((flags & ZAddFlags.Increment) == 0)
         {
-            context.Reply.Integer((flags & AddFlags.CountChanged) != 0 ? result.Added + result.Changed : result.Added);
+            context.Reply.Integer((flags & ZAddFlags.CountChanged) != 0 ? result.Added + result.Changed : result.Added);
         }
         else if (result.IsProcessed)
         {
@@ -178,4 +178,4 @@ internal static class AddCommands
 }
 
 /// <summary>A score and the argument index of its member.</summary>
-internal readonly record struct AddedElement(double Score, int MemberIndex);
+internal readonly record struct ZAddElement(double Score, int MemberIndex);

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
 /// <summary>How a member's scores from several inputs are combined.</summary>
-internal enum Aggregate
+internal enum ScoreAggregation
 {
     Sum,
     Min,
@@ -43,7 +43,7 @@ internal sealed class AggregateRequest
     public AggregateSource[] Sources { get; }
 
     /// <summary>How a member's scores are combined, from the AGGREGATE option.</summary>
-    public Aggregate Aggregate { get; private set; }
+    public ScoreAggregation Aggregate { get; private set; }
 
     /// <summary>Whether the request has AGGREGATE COUNT, which Redis 7.0 refuses even if a later AGGREGATE overrides it.</summary>
     public bool NamesCount { get; private set; }
@@ -111,16 +111,16 @@ internal sealed class AggregateRequest
     }
 
     /// <summary>A member's weighted score from one input. It is NaN for an infinite score with weight 0.</summary>
-    public double Weigh(double weight, double score) => Aggregate == Aggregate.Count ? weight : weight * score;
+    public double Weigh(double weight, double score) => Aggregate == ScoreAggregation.Count ? weight : weight * score;
 
     /// <summary>Combines a score with another one; infinities that cancel each other are 0.</summary>
     public double Combine(double score, double other)
     {
         switch (Aggregate)
         {
-            case Aggregate.Min:
+            case ScoreAggregation.Min:
                 return other < score ? other : score;
-            case Aggregate.Max:
+            case ScoreAggregation.Max:
                 return other > score ? other : score;
             default:
                 double sum = score + other;
@@ -190,13 +190,13 @@ internal sealed class AggregateRequest
 
     private bool TryReadAggregate(CommandContext context, int index)
     {
-        Aggregate? aggregate = context.IsWord(index, "SUM"u8) ? Aggregate.Sum
-            : context.IsWord(index, "MIN"u8) ? Aggregate.Min
-            : context.IsWord(index, "MAX"u8) ? Aggregate.Max
-            : context.IsWord(index, "COUNT"u8) ? Aggregate.Count
+        ScoreAggregation? aggregate = context.IsWord(index, "SUM"u8) ? ScoreAggregation.Sum
+            : context.IsWord(index, "MIN"u8) ? ScoreAggregation.Min
+            : context.IsWord(index, "MAX"u8) ? ScoreAggregation.Max
+            : context.IsWord(index, "COUNT"u8) ? ScoreAggregation.Count
             : null;
         Aggregate = aggregate ?? Aggregate;
-        NamesCount |= aggregate == Aggregate.Count;
+        NamesCount |= aggregate == ScoreAggregation.Count;
         return aggregate is not null;
     }
 }

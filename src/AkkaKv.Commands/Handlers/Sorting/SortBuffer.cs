@@ -1,7 +1,7 @@
 namespace AkkaKv.Commands.Handlers.Sorting;
 
 /// <summary>A slice of a <see cref="SortBuffer"/>. <c>default</c> means a missing value, which differs from an empty one.</summary>
-internal readonly struct SortText(byte[] chunk, int offset, int length)
+internal readonly struct SortBufferSlice(byte[] chunk, int offset, int length)
 {
     /// <summary>Whether the sort text exists, as opposed to a missing value.</summary>
     public bool Exists => chunk is not null;
@@ -20,7 +20,7 @@ internal sealed class SortBuffer
     private int _used;
 
     /// <summary>Copies an element or weight into the sort buffer.</summary>
-    public SortText Add(ReadOnlySpan<byte> bytes)
+    public SortBufferSlice Add(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length > _chunk.Length - _used)
         {
@@ -30,7 +30,7 @@ internal sealed class SortBuffer
         }
 
         bytes.CopyTo(_chunk.AsSpan(_used));
-        var text = new SortText(_chunk, _used, bytes.Length);
+        var text = new SortBufferSlice(_chunk, _used, bytes.Length);
         _used += bytes.Length;
         return text;
     }

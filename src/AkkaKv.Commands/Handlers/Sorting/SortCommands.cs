@@ -129,7 +129,7 @@ internal static class SortCommands
     private static void Store(CommandContext context, SortRequest request, ReadOnlySpan<SortItem> wanted, SortBuffer buffer, bool sendsResult)
     {
         ReadOnlySpan<byte> target = context.Args[request.Target];
-        var results = new List<SortText>(wanted.Length * Math.Max(request.Gets.Count, 1));
+        var results = new List<SortBufferSlice>(wanted.Length * Math.Max(request.Gets.Count, 1));
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         foreach (SortItem item in wanted)
         {
@@ -161,7 +161,7 @@ internal static class SortCommands
             }
 
             ListEditor list = context.OpenList(target, default);
-            foreach (SortText result in results)
+            foreach (SortBufferSlice result in results)
             {
                 list.PushLast(result.Bytes);
             }

@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Handlers.Sorting;
 /// <param name="Number">The element's index before sorting.</param>
 /// <param name="Score">The element's weight in a numeric sort.</param>
 /// <param name="Weight">The element's weight in a sort with ALPHA and BY; missing if the lookup found nothing.</param>
-internal readonly record struct SortItem(SortText Text, int Number, double Score, SortText Weight);
+internal readonly record struct SortItem(SortBufferSlice Text, int Number, double Score, SortBufferSlice Weight);
 
 /// <summary>Redis's order of elements (sortCompare of sort.c).</summary>
 internal sealed class SortOrder(SortRequest request) : IComparer<SortItem>

@@ -48,7 +48,7 @@ internal static class SortPropagation
     }
 
     /// <summary>Propagates the result of SORT … STORE as DEL and RPUSH.</summary>
-    public static void PropagateResult(CommandContext context, ReadOnlySpan<byte> target, List<SortText> results)
+    public static void PropagateResult(CommandContext context, ReadOnlySpan<byte> target, List<SortBufferSlice> results)
     {
         context.PropagateInstead("DEL"u8, target);
         for (int i = 0; i < results.Count; i++)

@@ -10,10 +10,10 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// </summary>
 internal sealed class BlockedClaimReaders(CommandEngine engine)
 {
-    private readonly List<(ClientSession Session, ReadRequest Request, BlockingCommandHandler Wait)> _waits = [];
+    private readonly List<(ClientSession Session, StreamReadRequest Request, BlockingCommandHandler Wait)> _waits = [];
 
     /// <summary>Registers a session that has begun to wait in XREADGROUP CLAIM. It is dropped at the first check after its wait has ended.</summary>
-    public void Add(ClientSession session, in ReadRequest request, BlockingCommandHandler wait) => _waits.Add((session, request, wait));
+    public void Add(ClientSession session, in StreamReadRequest request, BlockingCommandHandler wait) => _waits.Add((session, request, wait));
 
     /// <summary>Marks a stream key as ready if a session blocked on it can claim an idle pending entry.</summary>
     public void SignalIdle(long nowMs)
@@ -26,7 +26,7 @@ internal sealed class BlockedClaimReaders(CommandEngine engine)
             return;
         }
 
-        foreach ((ClientSession session, ReadRequest request, _) in _waits)
+        foreach ((ClientSession session, StreamReadRequest request, _) in _waits)
         {
             var blocked = (BlockedOnKeys)session.Blocked!;
             Database database = engine.Store[blocked.DatabaseIndex];

@@ -16,7 +16,7 @@ internal static class DeleteCommands
     public static void Delete(CommandContext context)
     {
         if (context.TryWrite(context.Args[1], DataType.Stream, out Entry entry)
-            && TryReadOptions(context, 2, out PendingEntryDeletionPolicy policy, out IdList ids))
+            && TryReadOptions(context, 2, out PendingEntryDeletionPolicy policy, out StreamIdListArgument ids))
         {
             DeleteAll(context, entry, default, policy, ids);
         }
@@ -26,7 +26,7 @@ internal static class DeleteCommands
     public static void AcknowledgeAndDelete(CommandContext context)
     {
         if (context.TryRead(context.Args[1], DataType.Stream, out Entry entry)
-            && TryReadOptions(context, 3, out PendingEntryDeletionPolicy policy, out IdList ids))
+            && TryReadOptions(context, 3, out PendingEntryDeletionPolicy policy, out StreamIdListArgument ids))
         {
             StreamGroup group = entry.Exists ? context.Database.ReadStream(entry).FindGroup(context.Args[2]) : default;
             DeleteAll(context, group.Exists ? entry : default, group, policy, ids);
@@ -34,7 +34,7 @@ internal static class DeleteCommands
     }
 
     /// <summary>If a group is given, only entries pending in it are affected.</summary>
-    private static void DeleteAll(CommandContext context, Entry entry, StreamGroup group, PendingEntryDeletionPolicy policy, IdList ids)
+    private static void DeleteAll(CommandContext context, Entry entry, StreamGroup group, PendingEntryDeletionPolicy policy, StreamIdListArgument ids)
     {
         if (!entry.Exists)
         {
@@ -95,7 +95,7 @@ internal static class DeleteCommands
         return Deleted;
     }
 
-    private static bool TryReadOptions(CommandContext context, int first, out PendingEntryDeletionPolicy policy, out IdList ids)
+    private static bool TryReadOptions(CommandContext context, int first, out PendingEntryDeletionPolicy policy, out StreamIdListArgument ids)
     {
         policy = PendingEntryDeletionPolicy.None;
         ids = default;
@@ -112,7 +112,7 @@ internal static class DeleteCommands
                 return false;
             }
 
-            if (!IdList.TryRead(
+            if (!StreamIdListArgument.TryRead(
                 context, ref i, long.MaxValue, "ERR Number of IDs must be a positive integer"u8,
                 "ERR The `numids` parameter must match the number of arguments"u8, out ids))
             {

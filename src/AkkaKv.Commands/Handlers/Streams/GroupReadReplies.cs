@@ -25,10 +25,10 @@ internal static class GroupReadReplies
 
     /// <summary>Delivers the idle pending entries (with CLAIM), then the entries that the group has not seen. All of them become pending for the consumer.</summary>
     public static void ReplyNew(
-        CommandContext context, in ReadRequest request, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group, StreamConsumer consumer, long count)
+        CommandContext context, in StreamReadRequest request, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group, StreamConsumer consumer, long count)
     {
         StreamView view = stream.View;
-        OpenAggregate array = context.Reply.BeginArray();
+        UnfinishedAggregateReply array = context.Reply.BeginArray();
         long written = request.Claims ? ReplyIdle(context, key, stream, group, consumer, request.MinIdleMs, count) : 0;
         long claimed = written;
         bool hasMore = group.LastId.TryNext(out StreamId start);
@@ -74,7 +74,7 @@ internal static class GroupReadReplies
         CommandContext context, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group, StreamConsumer consumer, StreamId start, long count)
     {
         StreamView view = stream.View;
-        OpenAggregate array = context.Reply.BeginArray();
+        UnfinishedAggregateReply array = context.Reply.BeginArray();
         long written = 0;
         for (PendingEntry pending = consumer.SeekPending(start); pending.Exists && (count == 0 || written < count); pending = pending.Next)
         {

@@ -22,7 +22,7 @@ internal static class NackCommand
             return;
         }
 
-        if (!TryReadOptions(context, out IdList ids, out long? retryCount, out bool forces) || !ids.TryCheck(context))
+        if (!TryReadOptions(context, out StreamIdListArgument ids, out long? retryCount, out bool forces) || !ids.TryCheck(context))
         {
             return;
         }
@@ -51,7 +51,7 @@ internal static class NackCommand
         context.Reply.Integer(nacked);
     }
 
-    private static bool TryReadOptions(CommandContext context, out IdList ids, out long? retryCount, out bool forces)
+    private static bool TryReadOptions(CommandContext context, out StreamIdListArgument ids, out long? retryCount, out bool forces)
     {
         ids = default;
         retryCount = null;
@@ -61,7 +61,7 @@ internal static class NackCommand
             bool hasMore = i + 1 < context.Args.Count;
             if (hasMore && context.IsWord(i, "IDS"u8))
             {
-                if (!IdList.TryRead(
+                if (!StreamIdListArgument.TryRead(
                     context, ref i, int.MaxValue, "ERR numids must be a positive integer"u8, "ERR number of IDs doesn't match numids"u8, out ids))
                 {
                     return false;

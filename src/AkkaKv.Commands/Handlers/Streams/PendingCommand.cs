@@ -44,7 +44,7 @@ internal static class PendingCommand
 
         reply.Id(group.SeekPending(StreamId.Min).Id);
         reply.Id(group.LastPending.Id);
-        OpenAggregate array = reply.BeginArray();
+        UnfinishedAggregateReply array = reply.BeginArray();
         int written = 0;
         foreach (StreamConsumer consumer in group.ConsumersByName())
         {
@@ -103,7 +103,7 @@ internal static class PendingCommand
             entry = group.SeekPending(start);
         }
 
-        OpenAggregate array = context.Reply.BeginArray();
+        UnfinishedAggregateReply array = context.Reply.BeginArray();
         long written = 0;
         for (; written < count && entry.Exists && entry.Id <= end; entry = entry.Next)
         {

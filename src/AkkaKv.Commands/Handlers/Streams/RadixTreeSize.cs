@@ -12,7 +12,7 @@ internal static class RadixTreeSize
     private const int KeySize = 16;
 
     /// <summary>The number of radix tree nodes that Redis would need for a stream's keys; 1 for an empty tree.</summary>
-    public static long NodesFor(StreamNodes keys)
+    public static long NodesFor(StreamNodeEnumerator keys)
     {
         // A branch is identified by its depth. The stack holds the branches on the path to the last key.
         Span<int> branches = stackalloc int[KeySize + 1];

@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.Streams;
 namespace AkkaKv.Commands.Handlers.Streams;
 
 /// <summary>XREAD or XREADGROUP that waits as it does since Redis 7.2: when a key is ready the whole command runs again, with its usual errors.</summary>
-internal sealed class RetryingStreamReadWait(ReadRequest request, StreamId[] ids) : BlockingCommandHandler
+internal sealed class RetryingStreamReadWait(StreamReadRequest request, StreamId[] ids) : BlockingCommandHandler
 {
     public override DataType Type => DataType.Stream;
 

@@ -19,7 +19,7 @@ internal static class StreamReadCommands
 
     /// <summary>Writes a stream's key and its entries after an id. For a group, records the deliveries.</summary>
     internal static void ReplyStream(
-        CommandContext context, in ReadRequest request, ReadOnlySpan<byte> key, Entry entry, StreamId behind, bool isHistory, long count)
+        CommandContext context, in StreamReadRequest request, ReadOnlySpan<byte> key, Entry entry, StreamId behind, bool isHistory, long count)
     {
         StreamView view = context.Database.ReadStream(entry);
         context.Reply.Bulk(key);
@@ -52,9 +52,9 @@ internal static class StreamReadCommands
     }
 
     /// <summary>Replies with the entries after the ids. If there are none, writes nothing and returns false.</summary>
-    internal static bool TryReply(CommandContext context, ReadRequest request, ReadOnlySpan<StreamId> ids)
+    internal static bool TryReply(CommandContext context, StreamReadRequest request, ReadOnlySpan<StreamId> ids)
     {
-        OpenAggregate streams = default;
+        UnfinishedAggregateReply streams = default;
         int written = 0;
         for (int i = 0; i < request.KeyCount; i++)
         {
@@ -107,7 +107,7 @@ internal static class StreamReadCommands
             context.PropagateNothing();
         }
 
-        if (!ReadRequest.TryRead(context, isForGroup, out ReadRequest request))
+        if (!StreamReadRequest.TryRead(context, isForGroup, out StreamReadRequest request))
         {
             return;
         }
@@ -121,7 +121,7 @@ internal static class StreamReadCommands
     }
 
     /// <summary>Whether a stream can be answered without blocking. Since Redis 7.2 this check also creates the consumer.</summary>
-    private static bool HasSomething(CommandContext context, in ReadRequest request, ReadOnlySpan<byte> key, Entry entry, StreamId behind)
+    private static bool HasSomething(CommandContext context, in StreamReadRequest request, ReadOnlySpan<byte> key, Entry entry, StreamId behind)
     {
         StreamView view = context.Database.ReadStream(entry);
         if (!request.IsForGroup)
@@ -140,7 +140,7 @@ internal static class StreamReadCommands
             || (request.Claims && GroupReadReplies.HasIdle(context.Database.EditStream(entry), group, context.NowMs - request.MinIdleMs));
     }
 
-    private static void Wait(CommandContext context, in ReadRequest request, ReadOnlySpan<StreamId> ids)
+    private static void Wait(CommandContext context, in StreamReadRequest request, ReadOnlySpan<StreamId> ids)
     {
         if (!request.Waits)
         {

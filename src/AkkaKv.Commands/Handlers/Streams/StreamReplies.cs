@@ -33,7 +33,7 @@ internal static class StreamReplies
     /// <summary>An array of the entries of a range, at most <paramref name="count"/>; 0: all.</summary>
     public static void StreamRange(this ReplyWriter reply, StreamRange range, long count)
     {
-        OpenAggregate array = reply.BeginArray();
+        UnfinishedAggregateReply array = reply.BeginArray();
         long written = 0;
         while ((count == 0 || written < count) && range.MoveNext())
         {

@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// A blocked XREAD or XREADGROUP. XREAD waits for entries after the ids resolved when it arrived, XREADGROUP for entries after the group's position when the
 /// key becomes ready.
 /// </summary>
-internal sealed class StreamWait(ReadRequest request, StreamId[] ids) : BlockingCommandHandler
+internal sealed class StreamWait(StreamReadRequest request, StreamId[] ids) : BlockingCommandHandler
 {
     // The default COUNT for a woken client, so that an old id does not return the whole stream.
     private const long DefaultCount = 1000;

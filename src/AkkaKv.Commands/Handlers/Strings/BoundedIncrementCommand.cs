@@ -160,7 +160,7 @@ internal static class BoundedIncrementCommand
             return;
         }
 
-        bool persists = request.Expiry.Has(StringFlags.Persist);
+        bool persists = request.Expiry.Has(StringOptionFlags.Persist);
         Entry entry = context.StoreString(key, text, setsExpiry || persists ? expireAtMs : present);
         if (request.IsFloat)
         {

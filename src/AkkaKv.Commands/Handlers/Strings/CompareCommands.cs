@@ -44,7 +44,7 @@ internal static class CompareCommands
         }
 
         Entry entry = context.LookupRead(key);
-        StringFlags condition = ValueCondition.Of(context.Args[2]);
+        StringOptionFlags condition = ValueCondition.Of(context.Args[2]);
         if (!entry.Exists)
         {
             context.Reply.Integer(0);
@@ -53,7 +53,7 @@ internal static class CompareCommands
         {
             context.Reply.Error("ERR Key should be of string type if conditions are specified"u8);
         }
-        else if (condition == StringFlags.None)
+        else if (condition == StringOptionFlags.None)
         {
             context.Reply.Error("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE"u8);
         }

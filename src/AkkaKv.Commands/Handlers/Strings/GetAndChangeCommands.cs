@@ -56,7 +56,7 @@ internal static class GetAndChangeCommands
             ExpiryChange.Set(context, key, expireAtMs);
             context.PropagateInstead("PEXPIREAT"u8, key, expireAtMs);
         }
-        else if (options.Has(StringFlags.Persist) && entry.ExpireAtMs != Database.NoExpiry)
+        else if (options.Has(StringOptionFlags.Persist) && entry.ExpireAtMs != Database.NoExpiry)
         {
             ExpiryChange.Persist(context, key);
             context.PropagateInstead("PERSIST"u8, key);

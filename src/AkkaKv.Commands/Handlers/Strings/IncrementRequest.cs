@@ -61,13 +61,13 @@ internal struct IncrementRequest
         {
             Saturates = true;
         }
-        else if (!KeepsOldExpiry && !Expiry.Has(StringFlags.Persist) && context.IsWord(i, "ENX"u8))
+        else if (!KeepsOldExpiry && !Expiry.Has(StringOptionFlags.Persist) && context.IsWord(i, "ENX"u8))
         {
             KeepsOldExpiry = true;
         }
-        else if (!KeepsOldExpiry && Expiry.Flags == StringFlags.None && context.IsWord(i, "PERSIST"u8))
+        else if (!KeepsOldExpiry && Expiry.Flags == StringOptionFlags.None && context.IsWord(i, "PERSIST"u8))
         {
-            Expiry = new StringOptions(StringFlags.Persist, 0);
+            Expiry = new StringOptions(StringOptionFlags.Persist, 0);
         }
         else
         {
@@ -94,7 +94,7 @@ internal struct IncrementRequest
         {
             UpperArgument = i + 1;
         }
-        else if (Expiry.Flags == StringFlags.None && StringOptions.TimeOf(context.Args[i]) is not StringFlags.None and StringFlags time)
+        else if (Expiry.Flags == StringOptionFlags.None && StringOptions.TimeOf(context.Args[i]) is not StringOptionFlags.None and StringOptionFlags time)
         {
             Expiry = new StringOptions(time, i + 1);
         }

@@ -49,16 +49,16 @@ internal static class MultiSetCommands
             return;
         }
 
-        for (int i = 2; i < end && options.Has(StringFlags.IfAbsent | StringFlags.IfPresent); i += 2)
+        for (int i = 2; i < end && options.Has(StringOptionFlags.IfAbsent | StringOptionFlags.IfPresent); i += 2)
         {
-            if (options.Has(context.LookupWrite(context.Args[i]).Exists ? StringFlags.IfAbsent : StringFlags.IfPresent))
+            if (options.Has(context.LookupWrite(context.Args[i]).Exists ? StringOptionFlags.IfAbsent : StringOptionFlags.IfPresent))
             {
                 context.Reply.Integer(0);
                 return;
             }
         }
 
-        bool keepsExpiry = options.Has(StringFlags.KeepExpiry);
+        bool keepsExpiry = options.Has(StringOptionFlags.KeepExpiry);
         for (int i = 2; i < end; i += 2)
         {
             ReadOnlySpan<byte> key = context.Args[i];

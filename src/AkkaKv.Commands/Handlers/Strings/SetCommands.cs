@@ -39,7 +39,7 @@ internal static class SetCommands
             return;
         }
 
-        bool returnsOld = options.Has(StringFlags.ReturnOld);
+        bool returnsOld = options.Has(StringOptionFlags.ReturnOld);
         Entry old = returnsOld ? context.LookupRead(key) : context.LookupWrite(key);
         if ((returnsOld && !context.IsStringOrMissing(old)) || !TryTest(context, options, old, out bool holds))
         {
@@ -47,7 +47,7 @@ internal static class SetCommands
         }
 
         bool existed = old.Exists;
-        expireAtMs = existed && options.Has(StringFlags.KeepExpiry) ? old.ExpireAtMs : expireAtMs;
+        expireAtMs = existed && options.Has(StringOptionFlags.KeepExpiry) ? old.ExpireAtMs : expireAtMs;
         if (returnsOld && existed)
         {
             ReadCommands.Reply(context, old);
@@ -72,7 +72,7 @@ internal static class SetCommands
     /// <summary>Tests SET's conditions against the key's old value. Returns false after writing an error.</summary>
     private static bool TryTest(CommandContext context, in StringOptions options, Entry old, out bool holds)
     {
-        holds = !options.Has(old.Exists ? StringFlags.IfAbsent : StringFlags.IfPresent | StringFlags.IfEqual | StringFlags.IfDigestEqual);
+        holds = !options.Has(old.Exists ? StringOptionFlags.IfAbsent : StringOptionFlags.IfPresent | StringOptionFlags.IfEqual | StringOptionFlags.IfDigestEqual);
         return !holds || !old.Exists || options.ComparedArgument == 0
             || (context.IsStringOrMissing(old)
                 && ValueCondition.TryTest(context, options.Flags, context.Args[options.ComparedArgument], old.StringValue, out holds));
@@ -98,9 +98,9 @@ internal static class SetCommands
         context.NotifyKeyspaceEvent(KeyspaceEvents.String, "set"u8, key);
         if (options.HasExpiry || options.ComparedArgument != 0)
         {
-            DeterministicPropagation.Set(context, key, value, expireAtMs, keepsExpiry: options.Has(StringFlags.KeepExpiry));
+            DeterministicPropagation.Set(context, key, value, expireAtMs, keepsExpiry: options.Has(StringOptionFlags.KeepExpiry));
         }
-        else if (options.Has(StringFlags.ReturnOld))
+        else if (options.Has(StringOptionFlags.ReturnOld))
         {
             DeterministicPropagation.WithoutWord(context, "GET"u8, first: 3);
         }

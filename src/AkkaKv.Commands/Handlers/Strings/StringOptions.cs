@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Handlers.Strings;
 
 /// <summary>The options of SET, MSETEX and GETEX, as flags.</summary>
 [Flags]
-public enum StringFlags
+public enum StringOptionFlags
 {
     /// <summary>No option was given.</summary>
     None = 0,
@@ -54,25 +54,25 @@ public enum StringFlags
 /// <param name="Flags">The options that were given.</param>
 /// <param name="ExpiryArgument">The index of the expiry's number; 0 when there is none.</param>
 /// <param name="ComparedArgument">The index of the value or digest after IFEQ and its relatives; 0 if there is none.</param>
-public readonly record struct StringOptions(StringFlags Flags, int ExpiryArgument, int ComparedArgument = 0)
+public readonly record struct StringOptions(StringOptionFlags Flags, int ExpiryArgument, int ComparedArgument = 0)
 {
-    private const StringFlags AnyComparison =
-        StringFlags.IfEqual | StringFlags.IfNotEqual | StringFlags.IfDigestEqual | StringFlags.IfDigestNotEqual;
+    private const StringOptionFlags AnyComparison =
+        StringOptionFlags.IfEqual | StringOptionFlags.IfNotEqual | StringOptionFlags.IfDigestEqual | StringOptionFlags.IfDigestNotEqual;
 
-    private const StringFlags AnyTime =
-        StringFlags.Seconds | StringFlags.Milliseconds | StringFlags.AtSeconds | StringFlags.AtMilliseconds;
+    private const StringOptionFlags AnyTime =
+        StringOptionFlags.Seconds | StringOptionFlags.Milliseconds | StringOptionFlags.AtSeconds | StringOptionFlags.AtMilliseconds;
 
     /// <summary>Whether an expiry was given.</summary>
     public bool HasExpiry => ExpiryArgument != 0;
 
     /// <summary>Whether the expiry was given as a point in time.</summary>
-    public bool ExpiryIsAbsolute => (Flags & (StringFlags.AtSeconds | StringFlags.AtMilliseconds)) != 0;
+    public bool ExpiryIsAbsolute => (Flags & (StringOptionFlags.AtSeconds | StringOptionFlags.AtMilliseconds)) != 0;
 
     /// <summary>Whether the expiry was given in seconds.</summary>
-    public bool ExpiryIsInSeconds => (Flags & (StringFlags.Seconds | StringFlags.AtSeconds)) != 0;
+    public bool ExpiryIsInSeconds => (Flags & (StringOptionFlags.Seconds | StringOptionFlags.AtSeconds)) != 0;
 
     /// <summary>Whether <paramref name="flag"/> was given.</summary>
-    public bool Has(StringFlags flag) => (Flags & flag) != 0;
+    public bool Has(StringOptionFlags flag) => (Flags & flag) != 0;
 
     /// <summary>Reads SET's options; false is Redis's "syntax error". A repeated option counts once, its last number is taken.</summary>
     public static bool TryParseSet(in Arguments arguments, out StringOptions options) =>
@@ -88,25 +88,25 @@ public readonly record struct StringOptions(StringFlags Flags, int ExpiryArgumen
     /// <param name="mixesTimes">Whether PXAT may follow another expiry option. If EX is repeated, Redis and Valkey convert only the last one to PXAT when they propagate the command.</param>
     /// <param name="options">The parsed options.</param>
     public static bool TryParseMultiSet(in Arguments arguments, int first, bool mixesTimes, out StringOptions options) =>
-        TryParse(arguments, first, forSet: true, mixesTimes, out options) && !options.Has(StringFlags.ReturnOld | AnyComparison);
+        TryParse(arguments, first, forSet: true, mixesTimes, out options) && !options.Has(StringOptionFlags.ReturnOld | AnyComparison);
 
-    /// <summary>The flag of EX, PX, EXAT or PXAT; <see cref="StringFlags.None"/> for any other word.</summary>
-    public static StringFlags TimeOf(ReadOnlySpan<byte> text) =>
-        TryReadWord(text, forSet: false, out StringFlags word, out _) ? word & AnyTime : StringFlags.None;
+    /// <summary>The flag of EX, PX, EXAT or PXAT; <see cref="StringOptionFlags.None"/> for any other word.</summary>
+    public static StringOptionFlags TimeOf(ReadOnlySpan<byte> text) =>
+        TryReadWord(text, forSet: false, out StringOptionFlags word, out _) ? word & AnyTime : StringOptionFlags.None;
 
     private static bool TryParse(in Arguments arguments, int first, bool forSet, bool mixesTimes, out StringOptions options)
     {
-        StringFlags flags = StringFlags.None;
+        StringOptionFlags flags = StringOptionFlags.None;
         int expiryArgument = 0, comparedArgument = 0;
         options = default;
         for (int i = first; i < arguments.Count; i++)
         {
-            if (!TryReadWord(arguments[i], forSet, out StringFlags word, out StringFlags conflicts))
+            if (!TryReadWord(arguments[i], forSet, out StringOptionFlags word, out StringOptionFlags conflicts))
             {
                 return false;
             }
 
-            flags &= mixesTimes && word == StringFlags.AtMilliseconds ? ~AnyTime : ~StringFlags.None;
+            flags &= mixesTimes && word == StringOptionFlags.AtMilliseconds ? ~AnyTime : ~StringOptionFlags.None;
             if ((flags & conflicts) != 0 || ((word & (AnyTime | AnyComparison)) != 0 && ++i == arguments.Count))
             {
                 return false;
@@ -122,48 +122,48 @@ public readonly record struct StringOptions(StringFlags Flags, int ExpiryArgumen
     }
 
     /// <summary>Parses one option, and returns the options that conflict with it if they came earlier.</summary>
-    private static bool TryReadWord(ReadOnlySpan<byte> text, bool forSet, out StringFlags word, out StringFlags conflicts)
+    private static bool TryReadWord(ReadOnlySpan<byte> text, bool forSet, out StringOptionFlags word, out StringOptionFlags conflicts)
     {
-        conflicts = StringFlags.None;
+        conflicts = StringOptionFlags.None;
         if (text.Length == 2)
         {
             int letters = ((text[0] | 0x20) << 8) | (text[1] | 0x20);
             (word, conflicts) = letters switch
             {
-                ('n' << 8) | 'x' when forSet => (StringFlags.IfAbsent, StringFlags.IfPresent),
-                ('x' << 8) | 'x' when forSet => (StringFlags.IfPresent, StringFlags.IfAbsent),
-                ('e' << 8) | 'x' => (StringFlags.Seconds, AllTimesBut(StringFlags.Seconds)),
-                ('p' << 8) | 'x' => (StringFlags.Milliseconds, AllTimesBut(StringFlags.Milliseconds)),
-                _ => (StringFlags.None, StringFlags.None),
+                ('n' << 8) | 'x' when forSet => (StringOptionFlags.IfAbsent, StringOptionFlags.IfPresent),
+                ('x' << 8) | 'x' when forSet => (StringOptionFlags.IfPresent, StringOptionFlags.IfAbsent),
+                ('e' << 8) | 'x' => (StringOptionFlags.Seconds, AllTimesBut(StringOptionFlags.Seconds)),
+                ('p' << 8) | 'x' => (StringOptionFlags.Milliseconds, AllTimesBut(StringOptionFlags.Milliseconds)),
+                _ => (StringOptionFlags.None, StringOptionFlags.None),
             };
         }
         else if (Ascii.EqualsIgnoreCase(text, "EXAT"u8))
         {
-            (word, conflicts) = (StringFlags.AtSeconds, AllTimesBut(StringFlags.AtSeconds));
+            (word, conflicts) = (StringOptionFlags.AtSeconds, AllTimesBut(StringOptionFlags.AtSeconds));
         }
         else if (Ascii.EqualsIgnoreCase(text, "PXAT"u8))
         {
-            (word, conflicts) = (StringFlags.AtMilliseconds, AllTimesBut(StringFlags.AtMilliseconds));
+            (word, conflicts) = (StringOptionFlags.AtMilliseconds, AllTimesBut(StringOptionFlags.AtMilliseconds));
         }
         else if (forSet)
         {
-            word = Ascii.EqualsIgnoreCase(text, "GET"u8) ? StringFlags.ReturnOld
-                : Ascii.EqualsIgnoreCase(text, "KEEPTTL"u8) ? StringFlags.KeepExpiry
+            word = Ascii.EqualsIgnoreCase(text, "GET"u8) ? StringOptionFlags.ReturnOld
+                : Ascii.EqualsIgnoreCase(text, "KEEPTTL"u8) ? StringOptionFlags.KeepExpiry
                 : ValueCondition.Of(text);
 
             // As in Redis, NX and XX are refused before a comparison, but not after it.
-            conflicts = word == StringFlags.KeepExpiry ? AnyTime
-                : word == StringFlags.ReturnOld ? StringFlags.None
-                : (AnyComparison | StringFlags.IfAbsent | StringFlags.IfPresent) & ~word;
+            conflicts = word == StringOptionFlags.KeepExpiry ? AnyTime
+                : word == StringOptionFlags.ReturnOld ? StringOptionFlags.None
+                : (AnyComparison | StringOptionFlags.IfAbsent | StringOptionFlags.IfPresent) & ~word;
         }
         else
         {
-            word = Ascii.EqualsIgnoreCase(text, "PERSIST"u8) ? StringFlags.Persist : StringFlags.None;
+            word = Ascii.EqualsIgnoreCase(text, "PERSIST"u8) ? StringOptionFlags.Persist : StringOptionFlags.None;
             conflicts = AnyTime;
         }
 
-        return word != StringFlags.None;
+        return word != StringOptionFlags.None;
     }
 
-    private static StringFlags AllTimesBut(StringFlags own) => (AnyTime | StringFlags.KeepExpiry | StringFlags.Persist) & ~own;
+    private static StringOptionFlags AllTimesBut(StringOptionFlags own) => (AnyTime | StringOptionFlags.KeepExpiry | StringOptionFlags.Persist) & ~own;
 }

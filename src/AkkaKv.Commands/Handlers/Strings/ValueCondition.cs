@@ -11,13 +11,13 @@ internal static class ValueCondition
     /// <summary>The length of a digest: the 64 bits of XXH3 in hexadecimal.</summary>
     public const int DigestLength = 16;
 
-    /// <summary>The condition that a word names; <see cref="StringFlags.None"/> for any other word.</summary>
-    public static StringFlags Of(ReadOnlySpan<byte> word) =>
-        Ascii.EqualsIgnoreCase(word, "IFEQ"u8) ? StringFlags.IfEqual
-        : Ascii.EqualsIgnoreCase(word, "IFNE"u8) ? StringFlags.IfNotEqual
-        : Ascii.EqualsIgnoreCase(word, "IFDEQ"u8) ? StringFlags.IfDigestEqual
-        : Ascii.EqualsIgnoreCase(word, "IFDNE"u8) ? StringFlags.IfDigestNotEqual
-        : StringFlags.None;
+    /// <summary>The condition that a word names; <see cref="StringOptionFlags.None"/> for any other word.</summary>
+    public static StringOptionFlags Of(ReadOnlySpan<byte> word) =>
+        Ascii.EqualsIgnoreCase(word, "IFEQ"u8) ? StringOptionFlags.IfEqual
+        : Ascii.EqualsIgnoreCase(word, "IFNE"u8) ? StringOptionFlags.IfNotEqual
+        : Ascii.EqualsIgnoreCase(word, "IFDEQ"u8) ? StringOptionFlags.IfDigestEqual
+        : Ascii.EqualsIgnoreCase(word, "IFDNE"u8) ? StringOptionFlags.IfDigestNotEqual
+        : StringOptionFlags.None;
 
     /// <summary>Writes a value's hexadecimal digest into <paramref name="digest"/>, which has <see cref="DigestLength"/> bytes.</summary>
     public static void WriteDigest(ReadOnlySpan<byte> value, Span<byte> digest) =>
@@ -26,12 +26,12 @@ internal static class ValueCondition
     /// <summary>
     /// Tests a value against the argument of the condition in <paramref name="flags"/>. False: the argument is no digest, and the error is written.
     /// </summary>
-    public static bool TryTest(CommandContext context, StringFlags flags, ReadOnlySpan<byte> argument, ReadOnlySpan<byte> value, out bool holds)
+    public static bool TryTest(CommandContext context, StringOptionFlags flags, ReadOnlySpan<byte> argument, ReadOnlySpan<byte> value, out bool holds)
     {
         holds = false;
-        if ((flags & (StringFlags.IfEqual | StringFlags.IfNotEqual)) != 0)
+        if ((flags & (StringOptionFlags.IfEqual | StringOptionFlags.IfNotEqual)) != 0)
         {
-            holds = value.SequenceEqual(argument) == ((flags & StringFlags.IfEqual) != 0);
+            holds = value.SequenceEqual(argument) == ((flags & StringOptionFlags.IfEqual) != 0);
             return true;
         }
 
@@ -43,7 +43,7 @@ internal static class ValueCondition
 
         Span<byte> digest = stackalloc byte[DigestLength];
         WriteDigest(value, digest);
-        holds = Ascii.EqualsIgnoreCase(digest, argument) == ((flags & StringFlags.IfDigestEqual) != 0);
+        holds = Ascii.EqualsIgnoreCase(digest, argument) == ((flags & StringOptionFlags.IfDigestEqual) != 0);
         return true;
     }
 }

@@ -23,7 +23,7 @@ internal static class AddCommand
         if (context.IsWord(index, "REDUCE"u8))
         {
             index += 2;
-            if (!context.TryReadBetween(index - 1, 1, VectorSetShape.DimensionsMax, VectorArguments.InvalidVector, out reduced))
+            if (!context.TryReadBetween(index - 1, 1, VectorSetParameters.DimensionsMax, VectorArguments.InvalidVector, out reduced))
             {
                 return;
             }
@@ -38,7 +38,7 @@ internal static class AddCommand
             return;
         }
 
-        VectorSetShape shape = reduced == 0
+        VectorSetParameters shape = reduced == 0
             ? new(vector.Length, options.Quantization, options.M)
             : new((int)reduced, options.Quantization, options.M, vector.Length);
         if ((entry.Exists ? Agrees(context, shape, entry.ReadVectorSet().Shape) : MayCreate(context, shape)) && TryPrepare(context, shape, ref vector))
@@ -49,7 +49,7 @@ internal static class AddCommand
 
     private static bool TryReadOptions(CommandContext context, int first, out VectorAddOptions options)
     {
-        (Quantization quantization, long m, long ef, int attributesAt) = (Quantization.Q8, VectorSetShape.MDefault, EfDefault, 0);
+        (Quantization quantization, long m, long ef, int attributesAt) = (Quantization.Q8, VectorSetParameters.MDefault, EfDefault, 0);
         bool isValid = true;
         for (int index = first; isValid && index < context.Args.Count; index++)
         {
@@ -59,7 +59,7 @@ internal static class AddCommand
             }
             else if (context.IsOption(index, "M"u8))
             {
-                isValid = context.TryReadBetween(++index, VectorSetShape.MMin, VectorSetShape.MMax, "ERR invalid M"u8, out m);
+                isValid = context.TryReadBetween(++index, VectorSetParameters.MMin, VectorSetParameters.MMax, "ERR invalid M"u8, out m);
             }
             else if (context.IsOption(index, "SETATTR"u8))
             {
@@ -86,7 +86,7 @@ internal static class AddCommand
         : context.IsWord(index, "BIN"u8) ? Quantization.Binary
         : null;
 
-    private static bool Agrees(CommandContext context, VectorSetShape asked, VectorSetShape set)
+    private static bool Agrees(CommandContext context, VectorSetParameters asked, VectorSetParameters set)
     {
         if (!context.Require(asked.Quantization == set.Quantization, "ERR asked quantization mismatch with existing vector set"u8)
             || !context.Require(asked.M == set.M, "ERR asked M value mismatch with existing vector set"u8))
@@ -105,20 +105,20 @@ internal static class AddCommand
         return asked.ProjectedFrom != 0 && asked.Dimensions == set.Dimensions ? context.RequireProjectable(given, set) : context.RefuseDimensions(given, set);
     }
 
-    private static bool MayCreate(CommandContext context, VectorSetShape shape)
+    private static bool MayCreate(CommandContext context, VectorSetParameters shape)
     {
         // Only the projection's size can be invalid here; the set's other parameters were checked during parsing.
         if (!shape.IsValid)
         {
             context.Reply.Error(
-                $"ERR the projection is too large: the dimensions before and after REDUCE, multiplied, may be at most {VectorSetShape.ProjectionCellsMax}");
+                $"ERR the projection is too large: the dimensions before and after REDUCE, multiplied, may be at most {VectorSetParameters.ProjectionCellsMax}");
         }
 
         return shape.IsValid;
     }
 
     /// <summary>Checks and projects the client's vector, giving the vector to store.</summary>
-    private static bool TryPrepare(CommandContext context, VectorSetShape shape, ref Span<float> vector)
+    private static bool TryPrepare(CommandContext context, VectorSetParameters shape, ref Span<float> vector)
     {
         if (!LargeAllocationCheck.Allows(context, (shape.Dimensions * sizeof(float)) + (shape.M * BytesPerM)))
         {
@@ -137,7 +137,7 @@ internal static class AddCommand
     }
 
     private static void Add(
-        CommandContext context, Entry entry, VectorSetShape shape, ReadOnlySpan<byte> name, ReadOnlySpan<float> vector, VectorAddOptions options)
+        CommandContext context, Entry entry, VectorSetParameters shape, ReadOnlySpan<byte> name, ReadOnlySpan<float> vector, VectorAddOptions options)
     {
         ReadOnlySpan<byte> key = context.Args[1];
         ReadOnlySpan<byte> attributes = options.AttributesAt == 0 ? default : context.Args[options.AttributesAt];

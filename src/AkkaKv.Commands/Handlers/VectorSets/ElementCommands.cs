@@ -67,7 +67,7 @@ internal static class ElementCommands
     }
 
     /// <summary>Finds the vector set element that the second argument names. If there is none, writes a null or an error and returns false.</summary>
-    public static bool TryFind(CommandContext context, out VectorSetShape shape, out VectorElement element)
+    public static bool TryFind(CommandContext context, out VectorSetParameters shape, out VectorElement element)
     {
         shape = default;
         element = default;

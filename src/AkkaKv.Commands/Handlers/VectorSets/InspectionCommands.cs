@@ -70,7 +70,7 @@ internal static class InspectionCommands
             }
         }
 
-        if (!ElementCommands.TryFind(context, out VectorSetShape shape, out VectorElement element))
+        if (!ElementCommands.TryFind(context, out VectorSetParameters shape, out VectorElement element))
         {
             return;
         }

@@ -98,7 +98,7 @@ internal static class SimilarityCommand
 
     private static bool TryReadQuery(CommandContext context, scoped VectorSetView set, scoped ref int index, out Span<float> query)
     {
-        VectorSetShape shape = set.Shape;
+        VectorSetParameters shape = set.Shape;
         if (context.IsWord(index, "ELE"u8))
         {
             index += 2;

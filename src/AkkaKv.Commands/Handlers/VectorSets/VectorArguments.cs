@@ -49,13 +49,13 @@ internal static class VectorArguments
     public static bool TryReadEf(this CommandContext context, int index, out long ef) => context.TryReadBetween(index, 1, EfMax, "ERR invalid EF"u8, out ef);
 
     /// <summary>Writes the error of a vector that does not fit a set, and returns false.</summary>
-    public static bool RefuseDimensions(this CommandContext context, int given, VectorSetShape shape)
+    public static bool RefuseDimensions(this CommandContext context, int given, VectorSetParameters shape)
     {
         context.Reply.Error($"ERR Vector dimension mismatch - got {given} but set has {shape.Dimensions}");
         return false;
     }
 
-    public static bool RequireProjectable(this CommandContext context, int given, VectorSetShape shape)
+    public static bool RequireProjectable(this CommandContext context, int given, VectorSetParameters shape)
     {
         if (given != shape.ProjectedFrom)
         {
@@ -68,7 +68,7 @@ internal static class VectorArguments
     private static bool TryReadBytes(scoped ReadOnlySpan<byte> bytes, out Span<float> vector)
     {
         vector = default;
-        if (bytes.Length % sizeof(float) != 0 || bytes.Length / sizeof(float) is 0 or > VectorSetShape.DimensionsMax)
+        if (bytes.Length % sizeof(float) != 0 || bytes.Length / sizeof(float) is 0 or > VectorSetParameters.DimensionsMax)
         {
             return false;
         }
@@ -83,7 +83,7 @@ internal static class VectorArguments
         Arguments args = context.Args;
         int first = index + 2;
         vector = default;
-        if (!DecimalNumber.TryParse(args[index + 1], out long count) || count < 1 || count > Math.Min(VectorSetShape.DimensionsMax, args.Count - first))
+        if (!DecimalNumber.TryParse(args[index + 1], out long count) || count < 1 || count > Math.Min(VectorSetParameters.DimensionsMax, args.Count - first))
         {
             return false;
         }

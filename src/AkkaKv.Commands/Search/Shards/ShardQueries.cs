@@ -32,7 +32,7 @@ internal static class ShardQueries
         }
 
         SearchedSlots? slots = stage.Name == ShardQueryProtocol.Merge ? null : FindSlots(context, cluster);
-        CatalogEntry? entry = context.Engine.Indexes.Find(context.Name(1)) is null ? null : QueryCommands.FindIndex(context);
+        SearchIndexCatalogEntry? entry = context.Engine.Indexes.Find(context.Name(1)) is null ? null : QueryCommands.FindIndex(context);
         string fingerprint = entry is null ? "" : QueryStage.FingerprintOf(entry.Definition);
         if (stage.Name != ShardQueryProtocol.Begin && (entry is null || fingerprint != stage.Fingerprint))
         {
@@ -73,14 +73,14 @@ internal static class ShardQueries
         }
 
         SearchedSlots slots = FindSlots(context, cluster);
-        CatalogEntry entry = QueryCommands.FindIndex(context);
+        SearchIndexCatalogEntry entry = QueryCommands.FindIndex(context);
         IQueryRequest request = read(context, context.Args, entry.Definition);
         entry.Queries++;
         QueryScheduler queries = context.Engine.Queries;
         queries.Run(context, entry, request.TimeoutMs, (reply, nowMs) => slots.Guard(request.Answer(entry.Index, queries.ScopeOf(reply, nowMs))));
     }
 
-    private static void AnswerStage(CommandContext context, CatalogEntry entry, QueryStage stage, IQueryRequest request, SearchedSlots slots)
+    private static void AnswerStage(CommandContext context, SearchIndexCatalogEntry entry, QueryStage stage, IQueryRequest request, SearchedSlots slots)
     {
         bool givesStatistics = stage.Name == ShardQueryProtocol.Begin && request.UsesScores;
         (IndexDefinition definition, long bytesMax) = (entry.Definition, Math.Min(PartBytesMax, context.Settings.ProtoMaxBulkLength));

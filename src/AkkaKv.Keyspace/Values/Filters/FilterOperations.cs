@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Keyspace.Values.Filters;
 
 /// <summary>The base of Bloom and cuckoo filters: their root begins with a <see cref="FilterLayerChain{TShape}"/>, and they can be loaded in chunks.</summary>
-internal abstract unsafe class FilterOperations<TShape>(string moduleName, int version) : ModuleOperations(moduleName, version), IStructureOperations
+internal abstract unsafe class FilterOperations<TShape>(string moduleName, int version) : ModuleOperations(moduleName, version), IMultiBlockValueOperations
     where TShape : unmanaged
 {
     // The chunk size for migrating a larger filter to another server. RESTORE cannot carry the largest filters, and needs memory for several copies of its payload.

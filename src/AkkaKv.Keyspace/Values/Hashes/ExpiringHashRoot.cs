@@ -18,19 +18,19 @@ internal unsafe struct ExpiringHashRoot
     /// <summary>The hash's expiring fields, ordered by expiry time.</summary>
     public TreeRoot Expiries;
 
-    /// <summary>Frees part of a large hash with expiring fields; see <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
+    /// <summary>Frees part of a large hash with expiring fields; see <see cref="Types.IMultiBlockValueOperations.FreeSome"/>.</summary>
     public static bool FreeSome(ExpiringHashRoot* root, NativeHeap heap, ref int budget) =>
-        new CountedTree(&root->Expiries, heap).FreeSome(ref budget, ownsElements: false) && HashRoot.FreeSome(&root->Hash, heap, ref budget);
+        new OrderStatisticTree(&root->Expiries, heap).FreeSome(ref budget, ownsElements: false) && HashRoot.FreeSome(&root->Hash, heap, ref budget);
 
-    /// <summary>Copies a large hash with expiring fields; see <see cref="Types.IStructureOperations.Copy"/>.</summary>
+    /// <summary>Copies a large hash with expiring fields; see <see cref="Types.IMultiBlockValueOperations.Copy"/>.</summary>
     public static void Copy(ExpiringHashRoot* source, ExpiringHashRoot* target, NativeHeap heap, KeyHasher hasher)
     {
         var before = heap.UsedBytes;
         target->Expiries = default;
         HashRoot.Copy(&source->Hash, &target->Hash, heap, hasher);
         var fields = new ElementTable(&target->Hash.Fields, heap, hasher);
-        var expiries = new CountedTree(&target->Expiries, heap);
-        for (var cursor = new CountedTree(&source->Expiries, heap).At(0); cursor.Exists; cursor.MoveNext())
+        var expiries = new OrderStatisticTree(&target->Expiries, heap);
+        for (var cursor = new OrderStatisticTree(&source->Expiries, heap).At(0); cursor.Exists; cursor.MoveNext())
         {
             expiries.Append(cursor.Score, fields.Find(cursor.Element.Key));
         }

@@ -20,7 +20,7 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, Native
 
     private ElementTable Fields => new(&root->Hash.Fields, heap, hasher);
 
-    private CountedTree Expiries => new(&root->Expiries, heap!);
+    private OrderStatisticTree Expiries => new(&root->Expiries, heap!);
 
     /// <summary>Converts an ordinary large hash to the layout that supports field expiry.</summary>
     public static void Begin(ValueLocation location)

@@ -18,7 +18,7 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
     // Size of the listpack entry for expiry 0: one byte, and one for its length.
     private const int NeverSize = 2;
 
-    private PackedEditor Packed => new(location);
+    private ListpackValueEditor Packed => new(location);
 
     /// <summary>Finds a hash field's offset in the listpack; -1 if the field is missing.</summary>
     public static int Find(ReadOnlySpan<byte> pack, Element field) => Listpack.Find(pack, field, Listpack.First(pack), EntriesPerField - 1);

@@ -27,7 +27,7 @@ public readonly unsafe ref struct HashEditor
 
     private ElementTable Fields => new(&Root->Fields, _location.Heap, _location.Hasher);
 
-    private PackedEditor Packed => new(_location);
+    private ListpackValueEditor Packed => new(_location);
 
     private ExpiringHashTable ExpiringTable => new((ExpiringHashRoot*)_location.Address, _location.Heap, _location.Hasher);
 

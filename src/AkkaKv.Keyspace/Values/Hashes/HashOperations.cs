@@ -7,7 +7,7 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Keyspace.Values.Hashes;
 
 /// <summary>Implements the per-type operations, such as saving and freeing, for hashes with and without expiring fields.</summary>
-internal sealed unsafe class HashOperations : TableOperations, ICollectionOperations
+internal sealed unsafe class HashOperations : HashTableValueOperations, ICollectionOperations
 {
     public override DataType Type => DataType.Hash;
 

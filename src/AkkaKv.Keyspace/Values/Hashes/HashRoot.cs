@@ -14,10 +14,10 @@ internal unsafe struct HashRoot
     /// <summary>Bytes of the heap that fields and table take.</summary>
     public long Bytes;
 
-    /// <summary>Frees part of a large hash; see <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
+    /// <summary>Frees part of a large hash; see <see cref="Types.IMultiBlockValueOperations.FreeSome"/>.</summary>
     public static bool FreeSome(HashRoot* root, NativeHeap heap, ref int budget) => ElementTable.FreeSome(&root->Fields, heap, ref budget);
 
-    /// <summary>Copies a large hash; see <see cref="Types.IStructureOperations.Copy"/>.</summary>
+    /// <summary>Copies a large hash; see <see cref="Types.IMultiBlockValueOperations.Copy"/>.</summary>
     public static void Copy(HashRoot* source, HashRoot* target, NativeHeap heap, KeyHasher hasher)
     {
         *target = default;

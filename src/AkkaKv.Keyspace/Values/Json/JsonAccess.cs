@@ -17,7 +17,7 @@ public static unsafe class JsonAccess
     /// <summary>Adds a new key with a copy of a value from a <see cref="JsonParser"/>.</summary>
     public static void CreateJson(this Database database, ReadOnlySpan<byte> key, JsonValue value)
     {
-        if (value.Packed.Length <= JsonTag.PackedMax)
+        if (value.Packed.Length <= JsonBinaryFormat.PackedMax)
         {
             database.Create(key, DataType.Json, ValueLayout.Packed, value.Packed);
             return;

@@ -9,7 +9,7 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
     public void Store(byte* cell, JsonValue value)
     {
         var packed = value.Packed;
-        if (packed.Length > JsonTag.PackedMax && value.IsContainer)
+        if (packed.Length > JsonBinaryFormat.PackedMax && value.IsContainer)
         {
             StoreAsTable(cell, value);
         }
@@ -23,7 +23,7 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
     public void StoreAsTable(byte* cell, JsonValue container)
     {
         var table = CreateTable(cell, JsonTable.Empty(container.Kind == JsonKind.Object, container.Count));
-        var row = stackalloc byte[2 * JsonTag.CellSize];
+        var row = stackalloc byte[2 * JsonBinaryFormat.CellSize];
         var isStored = false;
         try
         {
@@ -55,11 +55,11 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
     /// <summary>Stores a JSON object member's name and value in two unused table cells.</summary>
     public void StoreMember(byte* row, ReadOnlySpan<byte> name, JsonValue value)
     {
-        var head = Reserve(row, JsonTag.StringHeadSize(name.Length) + name.Length);
-        name.CopyTo(new Span<byte>(JsonTag.WriteStringHead(head, name.Length), name.Length));
+        var head = Reserve(row, JsonBinaryFormat.StringHeadSize(name.Length) + name.Length);
+        name.CopyTo(new Span<byte>(JsonBinaryFormat.WriteStringHead(head, name.Length), name.Length));
         try
         {
-            Store(row + JsonTag.CellSize, value);
+            Store(row + JsonBinaryFormat.CellSize, value);
         }
         catch (OutOfMemoryException)
         {
@@ -71,25 +71,25 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
     /// <summary>Resizes the storage of a cell's packed JSON value, keeping its first <paramref name="kept"/> bytes, and returns the new address.</summary>
     public byte* Resize(byte* cell, int kept, int size)
     {
-        var room = *cell == JsonTag.Box ? NativeHeap.CapacityOf(JsonTag.BlockOf(cell), JsonTag.SizeClassOf(cell)) : JsonTag.CellSize;
-        if (size <= room && (size >= room / 2 || *cell != JsonTag.Box))
+        var room = *cell == JsonBinaryFormat.Box ? NativeHeap.CapacityOf(JsonBinaryFormat.BlockOf(cell), JsonBinaryFormat.SizeClassOf(cell)) : JsonBinaryFormat.CellSize;
+        if (size <= room && (size >= room / 2 || *cell != JsonBinaryFormat.Box))
         {
-            return JsonTag.Unbox(cell);
+            return JsonBinaryFormat.Unbox(cell);
         }
 
         // A long string gets room to grow, so that appending to it is not quadratic.
-        var successor = stackalloc byte[JsonTag.CellSize];
-        var target = Reserve(successor, size > JsonTag.PackedMax ? size + (size / 8) : size);
-        Buffer.MemoryCopy(JsonTag.Unbox(cell), target, size, kept);
+        var successor = stackalloc byte[JsonBinaryFormat.CellSize];
+        var target = Reserve(successor, size > JsonBinaryFormat.PackedMax ? size + (size / 8) : size);
+        Buffer.MemoryCopy(JsonBinaryFormat.Unbox(cell), target, size, kept);
         Replace(cell, successor);
-        return JsonTag.Unbox(cell);
+        return JsonBinaryFormat.Unbox(cell);
     }
 
     /// <summary>Replaces the JSON value in a table cell with that of another cell, and frees the old value.</summary>
     public void Replace(byte* cell, byte* successor)
     {
         Free(cell);
-        Buffer.MemoryCopy(successor, cell, JsonTag.CellSize, JsonTag.CellSize);
+        Buffer.MemoryCopy(successor, cell, JsonBinaryFormat.CellSize, JsonBinaryFormat.CellSize);
     }
 
     /// <summary>Makes room to append rows to the JSON table that a cell refers to, and returns the table. The positions of members may change.</summary>
@@ -130,7 +130,7 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
     /// </summary>
     public bool FreeSome(byte* cell, ref int budget)
     {
-        if (JsonTag.IsTable(cell))
+        if (JsonBinaryFormat.IsTable(cell))
         {
             for (var table = JsonTable.Of(cell); table->Rows > 0; table->Rows--, budget--)
             {
@@ -146,19 +146,19 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
             }
         }
 
-        if (*cell == JsonTag.Box || JsonTag.IsTable(cell))
+        if (*cell == JsonBinaryFormat.Box || JsonBinaryFormat.IsTable(cell))
         {
-            FreeBlock(JsonTag.BlockOf(cell), JsonTag.SizeClassOf(cell));
+            FreeBlock(JsonBinaryFormat.BlockOf(cell), JsonBinaryFormat.SizeClassOf(cell));
         }
 
-        *cell = JsonTag.Vacant;
+        *cell = JsonBinaryFormat.Vacant;
         return true;
     }
 
     /// <summary>Copies a JSON value from a cell of another document into an unused cell.</summary>
     public void Copy(byte* cell, byte* source)
     {
-        if (!JsonTag.IsTable(source))
+        if (!JsonBinaryFormat.IsTable(source))
         {
             Store(cell, new JsonValue(source));
             return;
@@ -171,7 +171,7 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
         var target = JsonTable.Row(table, 0);
         try
         {
-            for (var from = JsonTable.Row(original, 0); target < end; from += JsonTag.CellSize, target += JsonTag.CellSize)
+            for (var from = JsonTable.Row(original, 0); target < end; from += JsonBinaryFormat.CellSize, target += JsonBinaryFormat.CellSize)
             {
                 Copy(target, from);
             }
@@ -180,7 +180,7 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
         {
             if (target < end)
             {
-                new Span<byte>(target, checked((int)(end - target))).Fill(JsonTag.Vacant);
+                new Span<byte>(target, checked((int)(end - target))).Fill(JsonBinaryFormat.Vacant);
                 Free(cell);
             }
         }
@@ -189,11 +189,11 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
     private JsonTable* Rebuild(byte* cell, int rows)
     {
         var old = JsonTable.Of(cell);
-        var oldClass = JsonTag.SizeClassOf(cell);
+        var oldClass = JsonBinaryFormat.SizeClassOf(cell);
         var table = CreateTable(cell, JsonTable.Empty(old->HasNames, rows + (rows / 2) + 1));
         for (var position = 0; position < old->Rows; position++)
         {
-            if (*JsonTable.Row(old, position) != JsonTag.Vacant)
+            if (*JsonTable.Row(old, position) != JsonBinaryFormat.Vacant)
             {
                 JsonTable.Append(table, JsonTable.Row(old, position));
             }
@@ -205,21 +205,21 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
 
     private JsonTable* CreateTable(byte* cell, JsonTable head)
     {
-        var table = (JsonTable*)Allocate(cell, head.HasNames ? JsonTag.ObjectTable : JsonTag.ArrayTable, head.Size);
+        var table = (JsonTable*)Allocate(cell, head.HasNames ? JsonBinaryFormat.ObjectTable : JsonBinaryFormat.ArrayTable, head.Size);
         *table = head;
         JsonTable.Index(table).Clear();
         return table;
     }
 
     /// <summary>Reserves room for a packed JSON value: in the unused cell itself if it fits, otherwise in a separate block (a box).</summary>
-    private byte* Reserve(byte* cell, int size) => size <= JsonTag.CellSize ? cell : Allocate(cell, JsonTag.Box, size);
+    private byte* Reserve(byte* cell, int size) => size <= JsonBinaryFormat.CellSize ? cell : Allocate(cell, JsonBinaryFormat.Box, size);
 
     private byte* Allocate(byte* cell, byte tag, long size)
     {
         var before = heap.UsedBytes;
         var block = heap.Allocate(size, out var sizeClass);
         root->Bytes += heap.UsedBytes - before;
-        JsonTag.Refer(cell, tag, block, sizeClass);
+        JsonBinaryFormat.Refer(cell, tag, block, sizeClass);
         return block;
     }
 

@@ -23,27 +23,27 @@ internal sealed unsafe class JsonBuilder
     /// <summary>Discards the JSON value being built.</summary>
     public void Abandon() => _bytes.Length = 0;
 
-    public void Null() => *_bytes.Take(1) = JsonTag.Null;
+    public void Null() => *_bytes.Take(1) = JsonBinaryFormat.Null;
 
-    public void Boolean(bool value) => *_bytes.Take(1) = value ? JsonTag.True : JsonTag.False;
+    public void Boolean(bool value) => *_bytes.Take(1) = value ? JsonBinaryFormat.True : JsonBinaryFormat.False;
 
     public void Integer(long value)
     {
-        if ((ulong)value <= JsonTag.SmallIntegerMax)
+        if ((ulong)value <= JsonBinaryFormat.SmallIntegerMax)
         {
-            *_bytes.Take(1) = (byte)(JsonTag.SmallInteger + value);
+            *_bytes.Take(1) = (byte)(JsonBinaryFormat.SmallInteger + value);
         }
         else if (value == (short)value)
         {
-            Number(JsonTag.Int16, (short)value);
+            Number(JsonBinaryFormat.Int16, (short)value);
         }
         else if (value == (int)value)
         {
-            Number(JsonTag.Int32, (int)value);
+            Number(JsonBinaryFormat.Int32, (int)value);
         }
         else
         {
-            Number(JsonTag.Int64, value);
+            Number(JsonBinaryFormat.Int64, value);
         }
     }
 
@@ -55,7 +55,7 @@ internal sealed unsafe class JsonBuilder
         }
         else
         {
-            Number(JsonTag.UInt64, value);
+            Number(JsonBinaryFormat.UInt64, value);
         }
     }
 
@@ -68,36 +68,36 @@ internal sealed unsafe class JsonBuilder
 
         if ((float)value == value)
         {
-            Number(JsonTag.Float32, (float)value);
+            Number(JsonBinaryFormat.Float32, (float)value);
         }
         else
         {
-            Number(JsonTag.Float64, value);
+            Number(JsonBinaryFormat.Float64, value);
         }
     }
 
     /// <summary>A float that is <paramref name="digits"/> divided by ten to the power of <paramref name="scale"/>.</summary>
-    public void Decimal(int digits, int scale) => Number(JsonTag.Decimal + scale, digits);
+    public void Decimal(int digits, int scale) => Number(JsonBinaryFormat.Decimal + scale, digits);
 
     public void String(ReadOnlySpan<byte> text)
     {
-        var head = _bytes.Take(JsonTag.StringHeadSize(text.Length) + text.Length);
-        text.CopyTo(new Span<byte>(JsonTag.WriteStringHead(head, text.Length), text.Length));
+        var head = _bytes.Take(JsonBinaryFormat.StringHeadSize(text.Length) + text.Length);
+        text.CopyTo(new Span<byte>(JsonBinaryFormat.WriteStringHead(head, text.Length), text.Length));
     }
 
     /// <summary>Begins a JSON array, an object, or a string of unknown length. Pass the returned offset to the call that ends it.</summary>
     public int Begin()
     {
-        _bytes.Take(JsonTag.NarrowHeadSize);
+        _bytes.Take(JsonBinaryFormat.NarrowHeadSize);
         return _bytes.Length;
     }
 
     /// <summary>Appends bytes to the JSON string being built.</summary>
     public void Append(ReadOnlySpan<byte> text) => _bytes.Append(text);
 
-    public void EndString(int start) => JsonTag.WriteStringHead(ResizeHead(start, JsonTag.StringHeadSize(Length - start), out var length), length);
+    public void EndString(int start) => JsonBinaryFormat.WriteStringHead(ResizeHead(start, JsonBinaryFormat.StringHeadSize(Length - start), out var length), length);
 
-    public void EndArray(int start) => EndContainer(start, JsonTag.Array);
+    public void EndArray(int start) => EndContainer(start, JsonBinaryFormat.Array);
 
     /// <summary>Ends an object. For duplicate names, the first member keeps its position and gets the value of the last, as in Redis.</summary>
     public void EndObject(int start, int members)
@@ -107,21 +107,21 @@ internal sealed unsafe class JsonBuilder
             MergeRepeatedNames(start, members);
         }
 
-        EndContainer(start, JsonTag.Object);
+        EndContainer(start, JsonBinaryFormat.Object);
     }
 
     private void Number<T>(int tag, T number)
-        where T : unmanaged => JsonTag.Write(_bytes.Take(1 + sizeof(T)), tag, number);
+        where T : unmanaged => JsonBinaryFormat.Write(_bytes.Take(1 + sizeof(T)), tag, number);
 
     private void EndContainer(int start, byte tag)
     {
         if (Length - start <= ushort.MaxValue)
         {
-            JsonTag.Write(ResizeHead(start, JsonTag.NarrowHeadSize, out var length), tag, (ushort)length);
+            JsonBinaryFormat.Write(ResizeHead(start, JsonBinaryFormat.NarrowHeadSize, out var length), tag, (ushort)length);
         }
         else
         {
-            JsonTag.Write(ResizeHead(start, JsonTag.WideHeadSize, out var length), tag | JsonTag.Wide, length);
+            JsonBinaryFormat.Write(ResizeHead(start, JsonBinaryFormat.WideHeadSize, out var length), tag | JsonBinaryFormat.Wide, length);
         }
     }
 
@@ -129,14 +129,14 @@ internal sealed unsafe class JsonBuilder
     private byte* ResizeHead(int start, int headSize, out int length)
     {
         length = Length - start;
-        var shift = headSize - JsonTag.NarrowHeadSize;
+        var shift = headSize - JsonBinaryFormat.NarrowHeadSize;
         if (shift != 0)
         {
             _bytes.Take(shift);
             Buffer.MemoryCopy(_bytes.Start + start, _bytes.Start + start + shift, length, length);
         }
 
-        return _bytes.Start + start - JsonTag.NarrowHeadSize;
+        return _bytes.Start + start - JsonBinaryFormat.NarrowHeadSize;
     }
 
     private void MergeRepeatedNames(int start, int members)
@@ -178,10 +178,10 @@ internal sealed unsafe class JsonBuilder
 
     private ref MemberNameSlot SlotOf(Span<MemberNameSlot> names, int name)
     {
-        var text = JsonTag.TextOf(_bytes.Start + name);
+        var text = JsonBinaryFormat.TextOf(_bytes.Start + name);
         var mask = names.Length - 1;
         var slot = (int)JsonTable.NameHasher.Hash(text) & mask;
-        while (names[slot].FirstName != 0 && !JsonTag.TextOf(_bytes.Start + names[slot].FirstName).SequenceEqual(text))
+        while (names[slot].FirstName != 0 && !JsonBinaryFormat.TextOf(_bytes.Start + names[slot].FirstName).SequenceEqual(text))
         {
             slot = (slot + 1) & mask;
         }
@@ -189,7 +189,7 @@ internal sealed unsafe class JsonBuilder
         return ref names[slot];
     }
 
-    private int Behind(int value) => value + JsonTag.SizeOf(_bytes.Start + value);
+    private int Behind(int value) => value + JsonBinaryFormat.SizeOf(_bytes.Start + value);
 
     /// <summary>A hash slot for detecting duplicate member names: the offsets of a name's first occurrence and of its last value; 0 in an empty slot.</summary>
     private readonly record struct MemberNameSlot(int FirstName, int LastValue);

@@ -21,20 +21,20 @@ internal unsafe ref struct JsonEditTarget
     public static JsonEditTarget Find(EntryBlock entry, ReadOnlySpan<int> location)
     {
         var cell = entry.ValueAddress;
-        for (; !location.IsEmpty && JsonTag.IsTable(cell); location = location[1..])
+        for (; !location.IsEmpty && JsonBinaryFormat.IsTable(cell); location = location[1..])
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)location[0], (uint)JsonTable.Of(cell)->Rows, nameof(location));
             cell = JsonTable.ValueCell(JsonTable.Of(cell), location[0]);
         }
 
-        var outer = JsonTag.Unbox(cell);
+        var outer = JsonBinaryFormat.Unbox(cell);
         var value = outer;
         foreach (var position in location)
         {
             value = ValueAt(value, position);
         }
 
-        if (*value == JsonTag.Vacant)
+        if (*value == JsonBinaryFormat.Vacant)
         {
             throw NoSuchChild();
         }
@@ -45,16 +45,16 @@ internal unsafe ref struct JsonEditTarget
     /// <summary>The address at which a child of a packed JSON array or object begins, including a member's name. For the position after the last child, it is the container's end.</summary>
     public static byte* StartOf(byte* container, int position)
     {
-        if (*container is not (JsonTag.Array or JsonTag.Object) || position < 0)
+        if (*container is not (JsonBinaryFormat.Array or JsonBinaryFormat.Object) || position < 0)
         {
             throw NoSuchChild();
         }
 
-        var end = container + JsonTag.SizeOf(container);
-        var child = container + JsonTag.NarrowHeadSize;
-        for (var left = *container == JsonTag.Object ? 2 * position : position; left > 0; left--)
+        var end = container + JsonBinaryFormat.SizeOf(container);
+        var child = container + JsonBinaryFormat.NarrowHeadSize;
+        for (var left = *container == JsonBinaryFormat.Object ? 2 * position : position; left > 0; left--)
         {
-            child += child < end ? JsonTag.SizeOf(child) : throw NoSuchChild();
+            child += child < end ? JsonBinaryFormat.SizeOf(child) : throw NoSuchChild();
         }
 
         return child;
@@ -78,19 +78,19 @@ internal unsafe ref struct JsonEditTarget
     /// <summary>Increases the stored length of one packed JSON array or object.</summary>
     public static void Grow(byte* container, int growth)
     {
-        Debug.Assert(*container is JsonTag.Array or JsonTag.Object);
-        JsonTag.Write(container, *container, checked((ushort)(JsonTag.Read<ushort>(container) + growth)));
+        Debug.Assert(*container is JsonBinaryFormat.Array or JsonBinaryFormat.Object);
+        JsonBinaryFormat.Write(container, *container, checked((ushort)(JsonBinaryFormat.Read<ushort>(container) + growth)));
     }
 
     private static byte* ValueAt(byte* container, int position)
     {
         var child = StartOf(container, position);
-        if (child == container + JsonTag.SizeOf(container))
+        if (child == container + JsonBinaryFormat.SizeOf(container))
         {
             throw NoSuchChild();
         }
 
-        return *container == JsonTag.Object ? child + JsonTag.SizeOf(child) : child;
+        return *container == JsonBinaryFormat.Object ? child + JsonBinaryFormat.SizeOf(child) : child;
     }
 
     // Checked in every build, because a stale location would write to memory of other keys.

@@ -31,7 +31,7 @@ public readonly unsafe struct JsonEditor
             return JsonRoot.Of(_location.Block)->TextSize + textSize <= JsonLimits.TextSizeMax;
         }
 
-        const long PackedTextSizeMax = JsonTag.PackedMax * JsonValueMetrics.FloatTextSize;
+        const long PackedTextSizeMax = JsonBinaryFormat.PackedMax * JsonValueMetrics.FloatTextSize;
         return PackedTextSizeMax + textSize <= JsonLimits.TextSizeMax || Root.TextSize + textSize <= JsonLimits.TextSizeMax;
     }
 
@@ -50,7 +50,7 @@ public readonly unsafe struct JsonEditor
 
         var packed = value.Packed;
         var target = JsonEditTarget.Find(_location.Block, location);
-        while (!target.Steps.IsEmpty && !Fits(target, packed.Length - JsonTag.SizeOf(target.Value)))
+        while (!target.Steps.IsEmpty && !Fits(target, packed.Length - JsonBinaryFormat.SizeOf(target.Value)))
         {
             target = Unpack(target, location);
         }
@@ -58,13 +58,13 @@ public readonly unsafe struct JsonEditor
         var textGrowth = IsStructured ? value.TextSize - new JsonValue(target.Value).TextSize : 0;
         if (target.Steps.IsEmpty)
         {
-            var successor = stackalloc byte[JsonTag.CellSize];
+            var successor = stackalloc byte[JsonBinaryFormat.CellSize];
             Blocks.Store(successor, value);
             Blocks.Replace(target.Cell, successor);
         }
         else
         {
-            packed.CopyTo(new Span<byte>(Splice(target, 0, JsonTag.SizeOf(target.Value), packed.Length), packed.Length));
+            packed.CopyTo(new Span<byte>(Splice(target, 0, JsonBinaryFormat.SizeOf(target.Value), packed.Length), packed.Length));
         }
 
         CountText(textGrowth);
@@ -76,18 +76,18 @@ public readonly unsafe struct JsonEditor
         Debug.Assert(!At(location).TryGetMember(name, out _, out _));
         _location.BeginChange();
         var packed = value.Packed;
-        var size = (long)JsonTag.StringHeadSize(name.Length) + name.Length + packed.Length;
+        var size = (long)JsonBinaryFormat.StringHeadSize(name.Length) + name.Length + packed.Length;
         var target = FindContainer(location, JsonKind.Object, size);
-        if (JsonTag.IsTable(target.Value))
+        if (JsonBinaryFormat.IsTable(target.Value))
         {
-            var row = stackalloc byte[2 * JsonTag.CellSize];
+            var row = stackalloc byte[2 * JsonBinaryFormat.CellSize];
             var table = Blocks.MakeRoom(target.Cell, 1);
             Blocks.StoreMember(row, name, value);
             JsonTable.Append(table, row);
         }
         else
         {
-            var text = JsonTag.WriteStringHead(Splice(target, JsonTag.SizeOf(target.Value), 0, (int)size), name.Length);
+            var text = JsonBinaryFormat.WriteStringHead(Splice(target, JsonBinaryFormat.SizeOf(target.Value), 0, (int)size), name.Length);
             name.CopyTo(new Span<byte>(text, name.Length));
             packed.CopyTo(new Span<byte>(text + name.Length, packed.Length));
         }
@@ -109,7 +109,7 @@ public readonly unsafe struct JsonEditor
         }
 
         var target = FindContainer(location, JsonKind.Array, size);
-        if (JsonTag.IsTable(target.Value))
+        if (JsonBinaryFormat.IsTable(target.Value))
         {
             JsonTableEdits.Insert(Blocks, target.Cell, index, values);
         }
@@ -134,7 +134,7 @@ public readonly unsafe struct JsonEditor
     {
         _location.BeginChange();
         var target = FindContainer(location, JsonKind.Array, 0);
-        if (JsonTag.IsTable(target.Value))
+        if (JsonBinaryFormat.IsTable(target.Value))
         {
             CountText(-JsonTableEdits.RemoveRange(Blocks, target.Cell, start, count));
         }
@@ -149,7 +149,7 @@ public readonly unsafe struct JsonEditor
     {
         _location.BeginChange();
         var target = JsonEditTarget.Find(_location.Block, location);
-        if (JsonTag.IsTable(target.Value))
+        if (JsonBinaryFormat.IsTable(target.Value))
         {
             CountText(-JsonTableEdits.Remove(Blocks, target.Cell, positions));
             return;
@@ -174,10 +174,10 @@ public readonly unsafe struct JsonEditor
         _location.BeginChange();
         var target = JsonEditTarget.Find(_location.Block, location);
         ThrowIfNot(target, JsonKind.String);
-        var oldLength = JsonTag.TextOf(target.Value).Length;
-        var oldHeadSize = JsonTag.HeadSizeOf(target.Value);
+        var oldLength = JsonBinaryFormat.TextOf(target.Value).Length;
+        var oldHeadSize = JsonBinaryFormat.HeadSizeOf(target.Value);
         var length = checked(oldLength + text.Length);
-        var headSize = JsonTag.StringHeadSize(length);
+        var headSize = JsonBinaryFormat.StringHeadSize(length);
         var growth = headSize - oldHeadSize + text.Length;
 
         // A JSON string in a table cell of its own may have any length; inside a packed container it must fit the container's limit.
@@ -192,11 +192,11 @@ public readonly unsafe struct JsonEditor
             Buffer.MemoryCopy(head + oldHeadSize, head + headSize, oldLength, oldLength);
         }
 
-        text.CopyTo(new Span<byte>(JsonTag.WriteStringHead(head, length) + oldLength, text.Length));
+        text.CopyTo(new Span<byte>(JsonBinaryFormat.WriteStringHead(head, length) + oldLength, text.Length));
         CountText(JsonEscapes.EscapedLength(text));
     }
 
-    private static bool Fits(in JsonEditTarget target, long growth) => JsonTag.SizeOf(target.Outer) + growth <= JsonTag.PackedMax;
+    private static bool Fits(in JsonEditTarget target, long growth) => JsonBinaryFormat.SizeOf(target.Outer) + growth <= JsonBinaryFormat.PackedMax;
 
     private static void ThrowIfNot(in JsonEditTarget target, JsonKind kind)
     {
@@ -211,7 +211,7 @@ public readonly unsafe struct JsonEditor
     {
         var target = JsonEditTarget.Find(_location.Block, location);
         ThrowIfNot(target, kind);
-        while (!JsonTag.IsTable(target.Value) && !Fits(target, growth))
+        while (!JsonBinaryFormat.IsTable(target.Value) && !Fits(target, growth))
         {
             target = Unpack(target, location);
         }
@@ -231,7 +231,7 @@ public readonly unsafe struct JsonEditor
         }
         else
         {
-            var successor = stackalloc byte[JsonTag.CellSize];
+            var successor = stackalloc byte[JsonBinaryFormat.CellSize];
             Blocks.StoreAsTable(successor, new JsonValue(target.Outer));
             Blocks.Replace(target.Cell, successor);
         }
@@ -248,7 +248,7 @@ public readonly unsafe struct JsonEditor
         {
             foreach (var child in new JsonValue(target.Value))
             {
-                textSize += (uint)(child.Position - start) < (uint)count ? JsonValueMetrics.TextSizeOfChild(child, *target.Value == JsonTag.Object) : 0;
+                textSize += (uint)(child.Position - start) < (uint)count ? JsonValueMetrics.TextSizeOfChild(child, *target.Value == JsonBinaryFormat.Object) : 0;
             }
         }
 
@@ -265,13 +265,13 @@ public readonly unsafe struct JsonEditor
             return target.Value + offset;
         }
 
-        var size = JsonTag.SizeOf(target.Outer);
+        var size = JsonBinaryFormat.SizeOf(target.Outer);
         var start = (int)(target.Value - target.Outer) + offset;
         var tail = size - start - removed;
         var outer = growth > 0 ? Resize(target, size, size + growth) : target.Outer;
         Buffer.MemoryCopy(outer + start + removed, outer + start + added, tail, tail);
         var value = target.AdjustContainers(outer, growth);
-        if (offset > 0 && JsonTag.IsPackedContainer(value))
+        if (offset > 0 && JsonBinaryFormat.IsPackedContainer(value))
         {
             JsonEditTarget.Grow(value, growth);
         }
@@ -313,7 +313,7 @@ public readonly unsafe struct JsonEditor
         var wasStructured = IsStructured;
         var old = wasStructured ? *JsonRoot.Of(_location.Block) : default;
         var packed = value.Packed;
-        if (packed.Length > JsonTag.PackedMax)
+        if (packed.Length > JsonBinaryFormat.PackedMax)
         {
             SetStructured(value);
         }

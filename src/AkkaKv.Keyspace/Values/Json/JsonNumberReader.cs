@@ -74,7 +74,7 @@ internal static class JsonNumberReader
         {
             builder.Integer(isNegative ? -digits : digits);
         }
-        else if (digits <= int.MaxValue && scale <= JsonTag.DecimalScaleMax)
+        else if (digits <= int.MaxValue && scale <= JsonBinaryFormat.DecimalScaleMax)
         {
             builder.Decimal((int)(isNegative ? -digits : digits), scale);
         }

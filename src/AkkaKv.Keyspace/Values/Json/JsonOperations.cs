@@ -7,7 +7,7 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// <summary>
 /// The operations of JSON documents. They are saved as text (version 3), which every Redis 8 and Valkey can load; Redis 8.8 itself saves CBOR (version 4).
 /// </summary>
-internal sealed unsafe class JsonOperations() : ModuleOperations("ReJSON-RL", TextVersion), IStructureOperations
+internal sealed unsafe class JsonOperations() : ModuleOperations("ReJSON-RL", TextVersion), IMultiBlockValueOperations
 {
     private const int TextAndIndexVersion = 2;
     private const int TextVersion = 3;
@@ -62,7 +62,7 @@ internal sealed unsafe class JsonOperations() : ModuleOperations("ReJSON-RL", Te
     public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher)
     {
         JsonRoot.Of(copy)->Bytes = 0;
-        *copy.ValueAddress = JsonTag.Vacant;
+        *copy.ValueAddress = JsonBinaryFormat.Vacant;
         new JsonBlockAllocator(heap, JsonRoot.Of(copy)).Copy(copy.ValueAddress, entry.ValueAddress);
     }
 

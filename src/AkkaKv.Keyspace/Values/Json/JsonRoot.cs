@@ -2,14 +2,14 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>The root in a key's block for a document of more than <see cref="JsonTag.PackedMax"/> bytes. A smaller document is stored there directly.</summary>
+/// <summary>The root in a key's block for a document of more than <see cref="JsonBinaryFormat.PackedMax"/> bytes. A smaller document is stored there directly.</summary>
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 internal unsafe struct JsonRoot
 {
     /// <summary>
     /// The document's root JSON value. This field comes first, so that a document is read from the start of the key's value in either layout.
     /// </summary>
-    public fixed byte Cell[JsonTag.CellSize];
+    public fixed byte Cell[JsonBinaryFormat.CellSize];
 
     /// <summary>Bytes of all memory blocks (boxes and tables) of the JSON document.</summary>
     public long Bytes;

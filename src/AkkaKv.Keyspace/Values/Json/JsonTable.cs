@@ -32,7 +32,7 @@ internal unsafe struct JsonTable
 
     public readonly bool HasNames => IndexSlots != 0;
 
-    public readonly int RowSize => HasNames ? 2 * JsonTag.CellSize : JsonTag.CellSize;
+    public readonly int RowSize => HasNames ? 2 * JsonBinaryFormat.CellSize : JsonBinaryFormat.CellSize;
 
     /// <summary>The size in bytes of the JSON table's whole block.</summary>
     public readonly long Size => IndexOffset + ((long)IndexSlots * sizeof(int));
@@ -44,12 +44,12 @@ internal unsafe struct JsonTable
         new() { Capacity = capacity, IndexSlots = hasNames ? (int)BitOperations.RoundUpToPowerOf2((uint)(capacity + (capacity / 3) + 1)) : 0 };
 
     /// <summary>The table of the large JSON array or object that a cell refers to.</summary>
-    public static JsonTable* Of(byte* cell) => (JsonTable*)JsonTag.BlockOf(cell);
+    public static JsonTable* Of(byte* cell) => (JsonTable*)JsonBinaryFormat.BlockOf(cell);
 
     /// <summary>The address of a JSON table row's first cell.</summary>
     public static byte* Row(JsonTable* table, int position) => (byte*)(table + 1) + ((long)(table->Skipped + position) * table->RowSize);
 
-    public static byte* ValueCell(JsonTable* table, int position) => Row(table, position + 1) - JsonTag.CellSize;
+    public static byte* ValueCell(JsonTable* table, int position) => Row(table, position + 1) - JsonBinaryFormat.CellSize;
 
     public static Span<int> Index(JsonTable* table) => new((byte*)table + table->IndexOffset, table->IndexSlots);
 
@@ -61,7 +61,7 @@ internal unsafe struct JsonTable
         for (var slot = (int)NameHasher.Hash(name) & mask; index[slot] != 0; slot = (slot + 1) & mask)
         {
             var row = Row(table, index[slot] - 1);
-            if (*row != JsonTag.Vacant && new JsonValue(row).Text.SequenceEqual(name))
+            if (*row != JsonBinaryFormat.Vacant && new JsonValue(row).Text.SequenceEqual(name))
             {
                 return index[slot] - 1;
             }
@@ -86,7 +86,7 @@ internal unsafe struct JsonTable
         var index = Index(table);
         var mask = index.Length - 1;
         var slot = (int)NameHasher.Hash(new JsonValue(row).Text) & mask;
-        while (index[slot] != 0 && *Row(table, index[slot] - 1) != JsonTag.Vacant)
+        while (index[slot] != 0 && *Row(table, index[slot] - 1) != JsonBinaryFormat.Vacant)
         {
             slot = (slot + 1) & mask;
         }

@@ -68,7 +68,7 @@ internal static unsafe class JsonTableEdits
         var previous = -1;
         foreach (var position in positions)
         {
-            if (position <= previous || position >= table->Rows || *JsonTable.Row(table, position) == JsonTag.Vacant)
+            if (position <= previous || position >= table->Rows || *JsonTable.Row(table, position) == JsonBinaryFormat.Vacant)
             {
                 throw new ArgumentOutOfRangeException(nameof(positions));
             }

@@ -15,7 +15,7 @@ public readonly unsafe struct JsonValue
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal JsonValue(byte* cell)
     {
-        _at = JsonTag.Unbox(cell);
+        _at = JsonBinaryFormat.Unbox(cell);
     }
 
     /// <summary>Whether this view refers to a JSON value.</summary>
@@ -24,58 +24,58 @@ public readonly unsafe struct JsonValue
     /// <summary>The kind of value, which determines the properties that may be read.</summary>
     public JsonKind Kind => *_at switch
     {
-        <= JsonTag.ShortStringMax or JsonTag.String or (JsonTag.String | JsonTag.Wide) => JsonKind.String,
-        < JsonTag.Null or JsonTag.Int16 or JsonTag.Int32 or JsonTag.Int64 => JsonKind.Integer,
-        JsonTag.Object or (JsonTag.Object | JsonTag.Wide) or JsonTag.ObjectTable => JsonKind.Object,
-        JsonTag.Array or (JsonTag.Array | JsonTag.Wide) or JsonTag.ArrayTable => JsonKind.Array,
-        JsonTag.Null => JsonKind.Null,
-        JsonTag.False or JsonTag.True => JsonKind.Boolean,
-        JsonTag.UInt64 => JsonKind.Unsigned,
+        <= JsonBinaryFormat.ShortStringMax or JsonBinaryFormat.String or (JsonBinaryFormat.String | JsonBinaryFormat.Wide) => JsonKind.String,
+        < JsonBinaryFormat.Null or JsonBinaryFormat.Int16 or JsonBinaryFormat.Int32 or JsonBinaryFormat.Int64 => JsonKind.Integer,
+        JsonBinaryFormat.Object or (JsonBinaryFormat.Object | JsonBinaryFormat.Wide) or JsonBinaryFormat.ObjectTable => JsonKind.Object,
+        JsonBinaryFormat.Array or (JsonBinaryFormat.Array | JsonBinaryFormat.Wide) or JsonBinaryFormat.ArrayTable => JsonKind.Array,
+        JsonBinaryFormat.Null => JsonKind.Null,
+        JsonBinaryFormat.False or JsonBinaryFormat.True => JsonKind.Boolean,
+        JsonBinaryFormat.UInt64 => JsonKind.Unsigned,
         _ => JsonKind.Float,
     };
 
     /// <summary>Whether the JSON value is an array or an object.</summary>
-    public bool IsContainer => JsonTag.IsPackedContainer(_at) || JsonTag.IsTable(_at);
+    public bool IsContainer => JsonBinaryFormat.IsPackedContainer(_at) || JsonBinaryFormat.IsTable(_at);
 
     /// <summary>Whether the JSON value is a number of any kind.</summary>
     public bool IsNumber => Kind is JsonKind.Integer or JsonKind.Unsigned or JsonKind.Float;
 
     /// <summary>The value of a <see cref="JsonKind.Boolean"/>.</summary>
-    public bool Boolean => *_at == JsonTag.True;
+    public bool Boolean => *_at == JsonBinaryFormat.True;
 
     /// <summary>The value of an <see cref="JsonKind.Integer"/>.</summary>
     public long Integer => *_at switch
     {
-        JsonTag.Int16 => JsonTag.Read<short>(_at),
-        JsonTag.Int32 => JsonTag.Read<int>(_at),
-        JsonTag.Int64 => JsonTag.Read<long>(_at),
-        _ => *_at - JsonTag.SmallInteger,
+        JsonBinaryFormat.Int16 => JsonBinaryFormat.Read<short>(_at),
+        JsonBinaryFormat.Int32 => JsonBinaryFormat.Read<int>(_at),
+        JsonBinaryFormat.Int64 => JsonBinaryFormat.Read<long>(_at),
+        _ => *_at - JsonBinaryFormat.SmallInteger,
     };
 
     /// <summary>The value of an <see cref="JsonKind.Unsigned"/>.</summary>
-    public ulong Unsigned => JsonTag.Read<ulong>(_at);
+    public ulong Unsigned => JsonBinaryFormat.Read<ulong>(_at);
 
     /// <summary>The value of a JSON number of any kind, as a double.</summary>
     public double Float => *_at switch
     {
-        JsonTag.Float64 => JsonTag.Read<double>(_at),
-        JsonTag.Float32 => (double)JsonTag.Read<float>(_at),
-        JsonTag.UInt64 => (double)Unsigned,
+        JsonBinaryFormat.Float64 => JsonBinaryFormat.Read<double>(_at),
+        JsonBinaryFormat.Float32 => (double)JsonBinaryFormat.Read<float>(_at),
+        JsonBinaryFormat.UInt64 => (double)Unsigned,
 
         // Both operands are exact, so the quotient is the double nearest to the decimal number.
-        >= JsonTag.Decimal => JsonTag.Read<int>(_at) / PowersOfTen[*_at - JsonTag.Decimal],
+        >= JsonBinaryFormat.Decimal => JsonBinaryFormat.Read<int>(_at) / PowersOfTen[*_at - JsonBinaryFormat.Decimal],
         _ => (double)Integer,
     };
 
     /// <summary>The content of a <see cref="JsonKind.String"/>, without quotes and escapes.</summary>
-    public ReadOnlySpan<byte> Text => JsonTag.TextOf(_at);
+    public ReadOnlySpan<byte> Text => JsonBinaryFormat.TextOf(_at);
 
     /// <summary>The number of elements or members; 0 for any other kind. Those of a packed container are counted again each time.</summary>
     public int Count
     {
         get
         {
-            if (JsonTag.IsTable(_at))
+            if (JsonBinaryFormat.IsTable(_at))
             {
                 return JsonTable.Of(_at)->Count;
             }
@@ -110,8 +110,8 @@ public readonly unsafe struct JsonValue
     {
         get
         {
-            Debug.Assert(!JsonTag.IsTable(_at));
-            return new ReadOnlySpan<byte>(_at, JsonTag.SizeOf(_at));
+            Debug.Assert(!JsonBinaryFormat.IsTable(_at));
+            return new ReadOnlySpan<byte>(_at, JsonBinaryFormat.SizeOf(_at));
         }
     }
 
@@ -121,16 +121,16 @@ public readonly unsafe struct JsonValue
     public JsonValue ElementAt(int index)
     {
         Debug.Assert(Kind == JsonKind.Array);
-        if (*_at == JsonTag.ArrayTable)
+        if (*_at == JsonBinaryFormat.ArrayTable)
         {
             return (uint)index < (uint)JsonTable.Of(_at)->Count ? new JsonValue(JsonTable.ValueCell(JsonTable.Of(_at), index)) : default;
         }
 
-        var end = _at + JsonTag.SizeOf(_at);
-        var element = _at + JsonTag.HeadSizeOf(_at);
+        var end = _at + JsonBinaryFormat.SizeOf(_at);
+        var element = _at + JsonBinaryFormat.HeadSizeOf(_at);
         for (; index > 0 && element < end; index--)
         {
-            element += JsonTag.SizeOf(element);
+            element += JsonBinaryFormat.SizeOf(element);
         }
 
         return index == 0 && element < end ? new JsonValue(element) : default;
@@ -143,19 +143,19 @@ public readonly unsafe struct JsonValue
     public bool TryGetMember(ReadOnlySpan<byte> name, out int position, out JsonValue value)
     {
         Debug.Assert(Kind == JsonKind.Object);
-        if (*_at == JsonTag.ObjectTable)
+        if (*_at == JsonBinaryFormat.ObjectTable)
         {
             position = JsonTable.Find(JsonTable.Of(_at), name);
             value = position < 0 ? default : new JsonValue(JsonTable.ValueCell(JsonTable.Of(_at), position));
             return position >= 0;
         }
 
-        var end = _at + JsonTag.SizeOf(_at);
-        var member = _at + JsonTag.HeadSizeOf(_at);
+        var end = _at + JsonBinaryFormat.SizeOf(_at);
+        var member = _at + JsonBinaryFormat.HeadSizeOf(_at);
         for (var index = 0; member < end; index++)
         {
-            var candidate = JsonTag.TextOf(member);
-            member += JsonTag.SizeOf(member);
+            var candidate = JsonBinaryFormat.TextOf(member);
+            member += JsonBinaryFormat.SizeOf(member);
 
             // Names of one length often share a prefix, so their last byte tells them apart soonest.
             if (candidate.Length == name.Length && (name.IsEmpty || (member[-1] == name[^1] && candidate.SequenceEqual(name))))
@@ -164,7 +164,7 @@ public readonly unsafe struct JsonValue
                 return true;
             }
 
-            member += JsonTag.SizeOf(member);
+            member += JsonBinaryFormat.SizeOf(member);
         }
 
         (position, value) = (-1, default);
@@ -174,18 +174,18 @@ public readonly unsafe struct JsonValue
     /// <summary>Gets the element or member at an existing position of a stored JSON array or object.</summary>
     internal JsonChild ChildAt(int position)
     {
-        if (JsonTag.IsTable(_at))
+        if (JsonBinaryFormat.IsTable(_at))
         {
             var table = JsonTable.Of(_at);
             return new JsonChild(position, table->HasNames ? JsonTable.Row(table, position) : null, JsonTable.ValueCell(table, position));
         }
 
         var start = JsonEditTarget.StartOf(_at, position);
-        return *_at == JsonTag.Object ? new JsonChild(position, start, start + JsonTag.SizeOf(start)) : new JsonChild(position, null, start);
+        return *_at == JsonBinaryFormat.Object ? new JsonChild(position, start, start + JsonBinaryFormat.SizeOf(start)) : new JsonChild(position, null, start);
     }
 
     /// <summary>Enumerates a JSON array's elements or an object's members in order; nothing for a scalar.</summary>
-    public JsonChildren GetEnumerator() => new(_at);
+    public JsonChildEnumerator GetEnumerator() => new(_at);
 
     /// <summary>Whether two values have the same content, whatever the order of their members.</summary>
     /// <param name="other">The JSON value to compare with. Pass a parsed value here, because its objects have no index and are only enumerated.</param>

@@ -56,7 +56,7 @@ internal static unsafe class JsonValueMetrics
     /// <summary>The text size of a JSON member name, including its quotes and colon.</summary>
     public static long TextSizeOfName(ReadOnlySpan<byte> name) => JsonEscapes.EscapedLength(name) + 3;
 
-    public static long MemoryOf(JsonValue value) => JsonTag.IsTable(value.Address) ? BlocksOf(value.Address) : value.Packed.Length;
+    public static long MemoryOf(JsonValue value) => JsonBinaryFormat.IsTable(value.Address) ? BlocksOf(value.Address) : value.Packed.Length;
 
     public static bool AreEqual(JsonValue left, JsonValue right, bool numbersByValue)
     {
@@ -111,19 +111,19 @@ internal static unsafe class JsonValueMetrics
 
     private static long BlocksOf(byte* cell)
     {
-        if (*cell != JsonTag.Box && !JsonTag.IsTable(cell))
+        if (*cell != JsonBinaryFormat.Box && !JsonBinaryFormat.IsTable(cell))
         {
             return 0;
         }
 
-        var bytes = NativeHeap.CostOf(JsonTag.BlockOf(cell), JsonTag.SizeClassOf(cell));
-        if (*cell == JsonTag.Box)
+        var bytes = NativeHeap.CostOf(JsonBinaryFormat.BlockOf(cell), JsonBinaryFormat.SizeClassOf(cell));
+        if (*cell == JsonBinaryFormat.Box)
         {
             return bytes;
         }
 
         var table = JsonTable.Of(cell);
-        for (var child = JsonTable.Row(table, 0); child < JsonTable.Row(table, table->Rows); child += JsonTag.CellSize)
+        for (var child = JsonTable.Row(table, 0); child < JsonTable.Row(table, table->Rows); child += JsonBinaryFormat.CellSize)
         {
             bytes += BlocksOf(child);
         }

@@ -200,9 +200,9 @@ public sealed unsafe class JsonWriter
         {
             number.Unsigned.TryFormat(text, out length, default, CultureInfo.InvariantCulture);
         }
-        else if (*number.Address >= JsonTag.Decimal)
+        else if (*number.Address >= JsonBinaryFormat.Decimal)
         {
-            length = JsonFloatText.Write(JsonTag.Read<int>(number.Address), *number.Address - JsonTag.Decimal, text);
+            length = JsonFloatText.Write(JsonBinaryFormat.Read<int>(number.Address), *number.Address - JsonBinaryFormat.Decimal, text);
         }
         else
         {

@@ -24,7 +24,7 @@ public readonly unsafe ref struct ListEditor
 
     private bool IsPacked => !_location.Block.IsStructured;
 
-    private PackedEditor Packed => new(_location);
+    private ListpackValueEditor Packed => new(_location);
 
     private ListRoot* Root => (ListRoot*)_location.Address;
 

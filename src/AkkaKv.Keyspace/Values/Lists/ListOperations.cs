@@ -7,7 +7,7 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Keyspace.Values.Lists;
 
 /// <summary>Implements the per-type operations for lists. A large list is saved and moved one node at a time.</summary>
-internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, ICollectionOperations
+internal sealed unsafe class ListOperations : TypeOperations, IIncrementalSaveOperations, ICollectionOperations
 {
     private const long WalkedFromNodes = 16;
 
@@ -48,7 +48,7 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
 
     public TableRoot* MovableElementsOf(EntryBlock entry) => null;
 
-    public bool IsWorthWalking(EntryBlock entry) => RootOf(entry)->NodeCount >= WalkedFromNodes || CostOf(entry) >= IPartOperations.AlwaysWalkedFromBytes;
+    public bool IsWorthWalking(EntryBlock entry) => RootOf(entry)->NodeCount >= WalkedFromNodes || CostOf(entry) >= IIncrementalSaveOperations.AlwaysWalkedFromBytes;
 
     public uint* SnapshotLinkOf(EntryBlock entry) => &RootOf(entry)->SnapshotLink;
 
@@ -117,13 +117,13 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
     {
         var list = new ListView(entry.Block);
         var count = 0UL;
-        for (var nodes = new QuicklistNodes(list, output.ListPlainLength); nodes.MoveNext();)
+        for (var nodes = new QuicklistNodeEnumerator(list, output.ListPlainLength); nodes.MoveNext();)
         {
             count++;
         }
 
         output.Number(count);
-        for (var nodes = new QuicklistNodes(list, output.ListPlainLength); nodes.MoveNext();)
+        for (var nodes = new QuicklistNodeEnumerator(list, output.ListPlainLength); nodes.MoveNext();)
         {
             if (nodes.IsPlain)
             {

@@ -30,7 +30,7 @@ internal unsafe struct ListRoot
     public bool IsQuicklist;
 
     /// <summary>
-    /// Frees part of a large list; see <see cref="Types.IStructureOperations.FreeSome"/>. A node counts as one element, because freeing it does not read its
+    /// Frees part of a large list; see <see cref="Types.IMultiBlockValueOperations.FreeSome"/>. A node counts as one element, because freeing it does not read its
     /// elements.
     /// </summary>
     public static bool FreeSome(ListRoot* root, NativeHeap heap, ref int budget)
@@ -50,7 +50,7 @@ internal unsafe struct ListRoot
         return true;
     }
 
-    /// <summary>Copies a large list; see <see cref="Types.IStructureOperations.Copy"/>.</summary>
+    /// <summary>Copies a large list; see <see cref="Types.IMultiBlockValueOperations.Copy"/>.</summary>
     public static void Copy(ListRoot* source, ListRoot* target, NativeHeap heap)
     {
         *target = default;

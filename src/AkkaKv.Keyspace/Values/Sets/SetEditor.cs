@@ -36,7 +36,7 @@ public readonly unsafe ref struct SetEditor
 
     private ElementTable Members => new(&Root->Members, _location.Heap, _location.Hasher);
 
-    private PackedEditor Packed => new(_location);
+    private ListpackValueEditor Packed => new(_location);
 
     private long MaxPackedCount => Math.Min(_location.Limits.SetMaxListpackEntries, PackedCountLimit);
 

@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Values.Sets;
 /// Implements the per-type operations for sets. Redis 7.0 has no compact set of strings, so such a set is saved as a hash table, and reported as one at that
 /// version.
 /// </summary>
-internal sealed unsafe class SetOperations : TableOperations, ICollectionOperations
+internal sealed unsafe class SetOperations : HashTableValueOperations, ICollectionOperations
 {
     public override DataType Type => DataType.Set;
 

@@ -14,10 +14,10 @@ internal unsafe struct SetRoot
     /// <summary>Bytes of the heap that members and table take.</summary>
     public long Bytes;
 
-    /// <summary>Frees part of a large set; see <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
+    /// <summary>Frees part of a large set; see <see cref="Types.IMultiBlockValueOperations.FreeSome"/>.</summary>
     public static bool FreeSome(SetRoot* root, NativeHeap heap, ref int budget) => ElementTable.FreeSome(&root->Members, heap, ref budget);
 
-    /// <summary>Copies a large set; see <see cref="Types.IStructureOperations.Copy"/>.</summary>
+    /// <summary>Copies a large set; see <see cref="Types.IMultiBlockValueOperations.Copy"/>.</summary>
     public static void Copy(SetRoot* source, SetRoot* target, NativeHeap heap, KeyHasher hasher)
     {
         *target = default;

@@ -16,7 +16,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
     {
         // The table is freed after its elements and is never searched, so it needs no hasher.
         var table = new HashTable(&root->Table, heap, hasher: null);
-        return new CountedTree(&root->Tree, heap).FreeSome(ref budget) && table.FreeSome(static (_, _) => { }, ref budget);
+        return new OrderStatisticTree(&root->Tree, heap).FreeSome(ref budget) && table.FreeSome(static (_, _) => { }, ref budget);
     }
 
     /// <summary>Makes <paramref name="target"/> the root of a copy in <paramref name="heap"/>.</summary>
@@ -24,7 +24,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
     {
         *target = default;
         var copy = new LargeSortedSet(target, heap, hasher);
-        var tree = new CountedTree(&source->Tree, heap);
+        var tree = new OrderStatisticTree(&source->Tree, heap);
         copy.Reserve(tree.Count);
         for (var cursor = tree.At(0); cursor.Exists; cursor.MoveNext())
         {
@@ -35,7 +35,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
     public long Count => root->Tree.Count;
 
     /// <summary>The B+ tree that orders the sorted set's elements by score.</summary>
-    public CountedTree Tree => new(&root->Tree, heap!);
+    public OrderStatisticTree Tree => new(&root->Tree, heap!);
 
     /// <summary>The hash table that finds the sorted set's elements by member.</summary>
     public HashTable Table => new(&root->Table, heap!, hasher);

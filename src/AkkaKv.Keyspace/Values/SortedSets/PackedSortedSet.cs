@@ -48,11 +48,11 @@ internal static class PackedSortedSet
         Span<byte> scratch = stackalloc byte[ScoreText.MaxLength];
         var scoreElement = ScoreText.Write(score, scratch);
         var memberElement = Element.Canonical(member);
-        new PackedEditor(location).InsertPair(InsertionOffset(location.Bytes, member, score), memberElement, scoreElement);
+        new ListpackValueEditor(location).InsertPair(InsertionOffset(location.Bytes, member, score), memberElement, scoreElement);
     }
 
     /// <summary>Removes a number of elements, starting at an offset.</summary>
-    public static void Remove(ValueLocation location, int at, int count) => new PackedEditor(location).Delete(at, count * 2);
+    public static void Remove(ValueLocation location, int at, int count) => new ListpackValueEditor(location).Delete(at, count * 2);
 
     /// <summary>The offset at which to insert an element.</summary>
     private static int InsertionOffset(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> member, double score)

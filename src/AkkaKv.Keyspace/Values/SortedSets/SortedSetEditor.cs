@@ -193,7 +193,7 @@ public readonly unsafe ref struct SortedSetEditor
         var pack = _location.Bytes;
         return PackedSortedSet.Count(pack) < limits.ZsetMaxListpackEntries
             && member.Length <= limits.ZsetMaxListpackValue
-            && new PackedEditor(_location).HasRoomFor((long)member.Length + (2 * ListpackEntry.MaxOverhead) + ScoreText.MaxLength);
+            && new ListpackValueEditor(_location).HasRoomFor((long)member.Length + (2 * ListpackEntry.MaxOverhead) + ScoreText.MaxLength);
     }
 
     private void MakeLarge()

@@ -11,7 +11,7 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
 /// <summary>Implements the per-type operations, such as saving and freeing, for sorted sets.</summary>
-internal sealed unsafe class SortedSetOperations : TableOperations, ICollectionOperations
+internal sealed unsafe class SortedSetOperations : HashTableValueOperations, ICollectionOperations
 {
     // A buffer size that fits any score formatted with 17 digits.
     private const int ScoreLengthMax = 32;

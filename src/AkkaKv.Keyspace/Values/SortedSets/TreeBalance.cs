@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>Keeps the nodes of a <see cref="CountedTree"/> neither full nor nearly empty by splitting, merging and rebalancing siblings.</summary>
+/// <summary>Keeps the nodes of a <see cref="OrderStatisticTree"/> neither full nor nearly empty by splitting, merging and rebalancing siblings.</summary>
 internal static unsafe class TreeBalance
 {
     /// <summary>Makes room in a full child of a branch that is not full itself, for an insertion at <paramref name="bound"/>.</summary>

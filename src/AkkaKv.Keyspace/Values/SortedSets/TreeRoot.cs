@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>The state of a <see cref="CountedTree"/> apart from its nodes. Nothing points to it, so it may move. All zero is an empty tree.</summary>
+/// <summary>The state of a <see cref="OrderStatisticTree"/> apart from its nodes. Nothing points to it, so it may move. All zero is an empty tree.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct TreeRoot
 {

@@ -6,7 +6,7 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>Implements the per-type operations, such as saving and freeing, for streams and their consumer groups.</summary>
-internal sealed unsafe class StreamOperations : TypeOperations, IPartOperations, ICollectionOperations
+internal sealed unsafe class StreamOperations : TypeOperations, IIncrementalSaveOperations, ICollectionOperations
 {
     private const long WalkedFromNodes = 16;
 

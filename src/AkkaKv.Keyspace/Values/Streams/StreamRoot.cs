@@ -41,7 +41,7 @@ internal unsafe struct StreamRoot
     /// <summary>The number under which <see cref="Snapshots.LargeValueSnapshotRegistry"/> lists the snapshots iterating over the stream; 0 if there are none.</summary>
     public uint SnapshotLink;
 
-    /// <summary>Frees part of a stream; see <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
+    /// <summary>Frees part of a stream; see <see cref="Types.IMultiBlockValueOperations.FreeSome"/>.</summary>
     public static bool FreeSome(StreamRoot* root, NativeHeap heap, ref int budget)
     {
         var nodes = new IdTree(&root->Nodes, heap);
@@ -81,7 +81,7 @@ internal unsafe struct StreamRoot
         return table.FreeSome(ConsumerGroupState.Free, ref budget);
     }
 
-    /// <summary>Copies a stream; see <see cref="Types.IStructureOperations.Copy"/>.</summary>
+    /// <summary>Copies a stream; see <see cref="Types.IMultiBlockValueOperations.Copy"/>.</summary>
     public static void Copy(StreamRoot* source, StreamRoot* target, NativeHeap heap, KeyHasher hasher)
     {
         target->Nodes = default;

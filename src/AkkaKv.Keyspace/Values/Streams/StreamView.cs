@@ -42,7 +42,7 @@ public readonly unsafe ref struct StreamView
     public IdempotencyState Idempotency => Root->Producers == null ? default : Root->Producers->State;
 
     /// <summary>Enumerates the groups, in unspecified order. None may be added or destroyed meanwhile.</summary>
-    public StreamGroups Groups => new(&Root->Groups, _hasher);
+    public StreamGroupEnumerator Groups => new(&Root->Groups, _hasher);
 
     /// <summary>The oldest RDB type that holds the stream's state, so that as many servers as possible can read it.</summary>
     internal byte RdbType => Root->NackedCount > 0 ? RdbValueType.StreamListpacks5
@@ -130,7 +130,7 @@ public readonly unsafe ref struct StreamView
     }
 
     /// <summary>Enumerates the stream's nodes, each a listpack of entries.</summary>
-    public StreamNodes Nodes => new(new IdTree(&Root->Nodes, null).First);
+    public StreamNodeEnumerator Nodes => new(new IdTree(&Root->Nodes, null).First);
 
     /// <summary>Whether an entry at or after this id was deleted. If so, counting entries from there does not give the number ever added.</summary>
     public bool HasDeletedFrom(StreamId id) => Length > 0 && MaxDeletedId != StreamId.Min && FirstId <= MaxDeletedId && id <= MaxDeletedId;
@@ -180,12 +180,12 @@ public readonly unsafe ref struct StreamView
 }
 
 /// <summary>Enumerates a stream's consumer groups.</summary>
-public ref struct StreamGroups
+public ref struct StreamGroupEnumerator
 {
     private readonly KeyHasher? _hasher;
     private TableEnumerator _elements;
 
-    internal unsafe StreamGroups(TableRoot* groups, KeyHasher? hasher)
+    internal unsafe StreamGroupEnumerator(TableRoot* groups, KeyHasher? hasher)
     {
         _elements = new TableEnumerator(groups);
         _hasher = hasher;
@@ -195,19 +195,19 @@ public ref struct StreamGroups
     public readonly StreamGroup Current => new(_elements.Current, _hasher);
 
     /// <summary>The enumerator itself, for foreach.</summary>
-    public readonly StreamGroups GetEnumerator() => this;
+    public readonly StreamGroupEnumerator GetEnumerator() => this;
 
     /// <summary>Advances to the next consumer group; false at the end.</summary>
     public bool MoveNext() => _elements.MoveNext();
 }
 
 /// <summary>Enumerates a stream's nodes.</summary>
-public ref struct StreamNodes
+public ref struct StreamNodeEnumerator
 {
     private IdTreeCursor _next;
     private IdTreeCursor _current;
 
-    internal StreamNodes(IdTreeCursor first)
+    internal StreamNodeEnumerator(IdTreeCursor first)
     {
         _next = first;
     }

@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Values.Types;
 /// </summary>
 /// <remarks>
 /// A value that lies in its key's block is freed, measured, copied and defragmented as bytes. A type whose values have further blocks also implements
-/// <see cref="IStructureOperations"/>, and <see cref="IPartOperations"/> if snapshots visit them in parts. A type that Redis has as a module derives from
+/// <see cref="IMultiBlockValueOperations"/>, and <see cref="IIncrementalSaveOperations"/> if snapshots visit them in parts. A type that Redis has as a module derives from
 /// <see cref="ModuleOperations"/>, which adds loading; the others implement <see cref="ICollectionOperations"/> for the reader of Redis's own encodings.
 /// </remarks>
 public abstract class TypeOperations

@@ -37,24 +37,24 @@ public static class ValueTypes
     ]);
 
     // Each type's structure operations, cast in advance so that a command on a large value pays for no cast.
-    private static readonly IStructureOperations?[] Structures = Array.ConvertAll(Table, type => type as IStructureOperations);
-    private static readonly IPartOperations?[] Parts = Array.ConvertAll(Table, type => type as IPartOperations);
+    private static readonly IMultiBlockValueOperations?[] Structures = Array.ConvertAll(Table, type => type as IMultiBlockValueOperations);
+    private static readonly IIncrementalSaveOperations?[] Parts = Array.ConvertAll(Table, type => type as IIncrementalSaveOperations);
 
     /// <summary>Gets the implementation of the per-type operations for a data type.</summary>
     public static TypeOperations Of(DataType type) => Table[(int)type];
 
     /// <summary>The operations on the blocks of a value that is a structure.</summary>
-    internal static IStructureOperations StructureOf(EntryBlock entry)
+    internal static IMultiBlockValueOperations StructureOf(EntryBlock entry)
     {
         Debug.Assert(entry.IsStructured);
-        return Structures[(int)entry.Type] ?? throw Lacks(entry.Type, nameof(IStructureOperations));
+        return Structures[(int)entry.Type] ?? throw Lacks(entry.Type, nameof(IMultiBlockValueOperations));
     }
 
     /// <summary>Whether snapshots can visit values of a type in parts.</summary>
     internal static bool HasParts(DataType type) => Parts[(int)type] is not null;
 
     /// <summary>The operations of a type that <see cref="HasParts"/>.</summary>
-    internal static IPartOperations PartsOf(DataType type) => Parts[(int)type] ?? throw Lacks(type, nameof(IPartOperations));
+    internal static IIncrementalSaveOperations PartsOf(DataType type) => Parts[(int)type] ?? throw Lacks(type, nameof(IIncrementalSaveOperations));
 
     /// <summary>The type that RDB files have under a module's name; null if there is none.</summary>
     internal static ModuleOperations? FindModule(string name) => Table.OfType<ModuleOperations>().FirstOrDefault(type => type.ModuleName == name);

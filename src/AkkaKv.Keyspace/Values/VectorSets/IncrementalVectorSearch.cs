@@ -23,7 +23,7 @@ public interface IMatchCollector
 /// An incremental search of a vector set. It holds no addresses, so the set may change or move between steps. An exact search visits every element that stays
 /// unchanged.
 /// </summary>
-public sealed unsafe class IncrementalVectorSearch : INodeLabels
+public sealed unsafe class IncrementalVectorSearch : IGraphNodeLabeler
 {
     // The query vector, encoded as a graph node.
     private readonly byte[] _query;
@@ -37,7 +37,7 @@ public sealed unsafe class IncrementalVectorSearch : INodeLabels
     // An exact search has yet to compare the nodes with ids below this. It goes from high ids to low, so that it misses no node: a removal only ever gives another node a lower id.
     private int _idsLeft = int.MaxValue;
 
-    /// <summary>Begins a search. The query has the set's <see cref="VectorSetShape.Dimensions"/>.</summary>
+    /// <summary>Begins a search. The query has the set's <see cref="VectorSetParameters.Dimensions"/>.</summary>
     public IncrementalVectorSearch(VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, IAttributeFilter? filter, IMatchCollector collector)
     {
         (_format, _filter, _collector) = (set.Graph->Format, filter, collector);
@@ -81,7 +81,7 @@ public sealed unsafe class IncrementalVectorSearch : INodeLabels
         }
     }
 
-    int INodeLabels.LabelOf(GraphRoot* graph, GraphNode* node, float distance) => TryCollect(graph, node, distance) ? node->Id : -1;
+    int IGraphNodeLabeler.LabelOf(GraphRoot* graph, GraphNode* node, float distance) => TryCollect(graph, node, distance) ? node->Id : -1;
 
     private bool TryCollect(GraphRoot* graph, GraphNode* node, float distance)
     {

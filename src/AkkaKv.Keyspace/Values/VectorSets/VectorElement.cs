@@ -33,7 +33,7 @@ public readonly unsafe ref struct VectorElement
 
     internal GraphNode* Node { get; }
 
-    /// <summary>Writes the <see cref="VectorSetShape.Dimensions"/> components that VEMB answers.</summary>
+    /// <summary>Writes the <see cref="VectorSetParameters.Dimensions"/> components that VEMB answers.</summary>
     public void CopyVectorTo(Span<float> vector) => _graph->Format.Decode(Stored, Node->Scale, vector);
 
     /// <summary>How many neighbours the element has in a layer from 0 to <see cref="Level"/>.</summary>

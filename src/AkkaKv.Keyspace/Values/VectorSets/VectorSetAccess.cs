@@ -16,7 +16,7 @@ public static unsafe class VectorSetAccess
     public static VectorSetEditor EditVectorSet(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Adds a new key with an empty set of a valid shape. The caller fills or removes it.</summary>
-    public static VectorSetEditor CreateVectorSet(this Database database, ReadOnlySpan<byte> key, VectorSetShape shape)
+    public static VectorSetEditor CreateVectorSet(this Database database, ReadOnlySpan<byte> key, VectorSetParameters shape)
     {
         var root = shape.IsValid ? VectorSetRoot.Empty(shape) : throw new ArgumentOutOfRangeException(nameof(shape));
         return new VectorSetEditor(database.Create(key, DataType.VectorSet, ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(VectorSetRoot))));

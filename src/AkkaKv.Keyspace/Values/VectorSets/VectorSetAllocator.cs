@@ -9,7 +9,7 @@ internal readonly unsafe struct VectorSetAllocator(VectorSetRoot* root, NativeHe
 {
     public GraphEditor Graph => new(&root->Graph, heap);
 
-    private CountedTree Names => new(&root->Names, heap);
+    private OrderStatisticTree Names => new(&root->Names, heap);
 
     /// <summary>Adds a new element name to the vector set for a node that is not yet part of the graph. If memory runs out, the node is freed.</summary>
     public void AddName(GraphNode* node, ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes)
@@ -57,7 +57,7 @@ internal readonly unsafe struct VectorSetAllocator(VectorSetRoot* root, NativeHe
         try
         {
             Graph.CopyFrom(&source->Graph);
-            for (var cursor = new CountedTree(&source->Names, heap).At(0); cursor.Exists; cursor.MoveNext())
+            for (var cursor = new OrderStatisticTree(&source->Names, heap).At(0); cursor.Exists; cursor.MoveNext())
             {
                 var parts = VectorSetElementData.Of(cursor.Element);
                 AddElement(root->Graph.Nodes[parts->Node->Id], cursor.Element.Key, parts->Attributes, isLast: true);

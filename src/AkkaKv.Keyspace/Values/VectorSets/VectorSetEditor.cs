@@ -19,7 +19,7 @@ public readonly unsafe struct VectorSetEditor
     /// <summary>Adds an element, or replaces the vector of an existing one. Returns whether it was added.</summary>
     /// <param name="name">The name of the vector set element to add or replace.</param>
     /// <param name="vector">
-    /// The element's vector of <see cref="VectorSetShape.Dimensions"/> components. The caller applies the <see cref="VectorProjection"/>.
+    /// The element's vector of <see cref="VectorSetParameters.Dimensions"/> components. The caller applies the <see cref="VectorProjection"/>.
     /// </param>
     /// <param name="ef">The number of nearest candidates from which the element's graph neighbours are chosen.</param>
     /// <param name="attributes">The element's attributes. If empty, an existing element keeps its attributes.</param>

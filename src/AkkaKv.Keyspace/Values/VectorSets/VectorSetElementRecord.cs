@@ -14,8 +14,8 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
     private readonly ReadOnlySpan<byte> _bytes = bytes;
 
     /// <summary>The shape of the set; not a valid one if the record has no header.</summary>
-    public VectorSetShape Shape => _bytes.Length >= sizeof(VectorRecordHeader) && Head is { Version: Version } head
-        ? new VectorSetShape(head.Dimensions, head.Quantization, head.M, head.ProjectedFrom)
+    public VectorSetParameters Shape => _bytes.Length >= sizeof(VectorRecordHeader) && Head is { Version: Version } head
+        ? new VectorSetParameters(head.Dimensions, head.Quantization, head.M, head.ProjectedFrom)
         : default;
 
     private VectorRecordHeader Head => MemoryMarshal.Read<VectorRecordHeader>(_bytes);

@@ -12,7 +12,7 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAllocator blocks, ModuleFields fields)
 {
     // The most links that Redis accepts in a layer.
-    private const int SavedLinksMax = 4 * VectorSetShape.MMax;
+    private const int SavedLinksMax = 4 * VectorSetParameters.MMax;
 
     // For each graph node in file order: its id in the file, and where its layers start in _links.
     private readonly List<ulong> _savedIds = [];
@@ -23,7 +23,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAlloca
 
     public static void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields)
     {
-        var dimensions = TakeAtMost(fields, VectorSetShape.DimensionsMax);
+        var dimensions = TakeAtMost(fields, VectorSetParameters.DimensionsMax);
         var count = TakeAtMost(fields, int.MaxValue);
         var settings = TakeAtMost(fields, int.MaxValue);
         var parts = (SavedVectorSetFields)TakeAtMost(fields, (int)(SavedVectorSetFields.Projection | SavedVectorSetFields.Attributes));
@@ -31,8 +31,8 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAlloca
 
         // The first Redis releases with vector sets did not save the graph parameter M.
         var m = settings >> VectorSetSaver.MShift;
-        var shape = new VectorSetShape(
-            dimensions, (Quantization)(byte)settings, m == 0 ? VectorSetShape.MDefault : m, isProjected ? TakeAtMost(fields, VectorSetShape.DimensionsMax) : 0);
+        var shape = new VectorSetParameters(
+            dimensions, (Quantization)(byte)settings, m == 0 ? VectorSetParameters.MDefault : m, isProjected ? TakeAtMost(fields, VectorSetParameters.DimensionsMax) : 0);
         Expect(shape.IsValid && isProjected == shape.ProjectedFrom > 0, "its dimensions, quantization or M are beyond the limits");
         Expect(count > 0, "it has no elements");
         if (isProjected)
@@ -63,7 +63,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAlloca
         }
     }
 
-    private static void CheckMatrix(VectorSetShape shape, ReadOnlySpan<byte> saved)
+    private static void CheckMatrix(VectorSetParameters shape, ReadOnlySpan<byte> saved)
     {
         Expect(saved.Length == shape.ProjectedFrom * shape.Dimensions * sizeof(float), "its projection matrix has the wrong size");
         using var matrix = new PooledBuffer<float>(shape.ProjectedFrom * shape.Dimensions);

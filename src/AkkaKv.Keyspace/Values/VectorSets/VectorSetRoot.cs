@@ -26,14 +26,14 @@ internal unsafe struct VectorSetRoot
     /// <summary>How many elements have attributes.</summary>
     public int AttributeCount;
 
-    /// <summary>The vectors' dimensions before REDUCE; see <see cref="VectorSetShape.ProjectedFrom"/>.</summary>
+    /// <summary>The vectors' dimensions before REDUCE; see <see cref="VectorSetParameters.ProjectedFrom"/>.</summary>
     public int ProjectedFrom;
 
-    public readonly VectorSetShape Shape => new(Graph.Format.Dimensions, Graph.Format.Quantization, Graph.M, ProjectedFrom);
+    public readonly VectorSetParameters Shape => new(Graph.Format.Dimensions, Graph.Format.Quantization, Graph.M, ProjectedFrom);
 
     public static VectorSetRoot* Of(EntryBlock entry) => (VectorSetRoot*)entry.ValueAddress;
 
-    public static VectorSetRoot Empty(VectorSetShape shape) => new()
+    public static VectorSetRoot Empty(VectorSetParameters shape) => new()
     {
         Graph = new GraphRoot { Format = new VectorFormat(shape.Dimensions, shape.Quantization), M = shape.M },
         ProjectedFrom = shape.ProjectedFrom,

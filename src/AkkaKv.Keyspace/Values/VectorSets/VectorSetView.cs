@@ -20,7 +20,7 @@ public readonly unsafe ref struct VectorSetView
     internal VectorSetView(VectorSetRoot* root) => _root = root;
 
     /// <summary>The parameters that were fixed when the set was created.</summary>
-    public VectorSetShape Shape => _root->Shape;
+    public VectorSetParameters Shape => _root->Shape;
 
     /// <summary>The number of elements in the vector set.</summary>
     public int Count => _root->Graph.Count;
@@ -44,7 +44,7 @@ public readonly unsafe ref struct VectorSetView
 
     internal GraphRoot* Graph => &_root->Graph;
 
-    private CountedTree Names => new(&_root->Names, null!);
+    private OrderStatisticTree Names => new(&_root->Names, null!);
 
     /// <summary>A number that no other set of the process has. It stays while the set changes or moves in memory, and is not saved.</summary>
     public long GetIdentity() => _root->Identity != 0 ? _root->Identity : _root->Identity = Interlocked.Increment(ref _lastIdentity);
@@ -65,7 +65,7 @@ public readonly unsafe ref struct VectorSetView
     public VectorElement ElementAt(int rank) => (uint)rank < (uint)Count ? ElementOf(Names.At(rank)) : throw new ArgumentOutOfRangeException(nameof(rank));
 
     /// <summary>Searches the graph for approximately the <paramref name="ef"/> nearest elements.</summary>
-    /// <param name="query">A vector of <see cref="VectorSetShape.Dimensions"/> components: the caller applies the <see cref="VectorProjection"/>.</param>
+    /// <param name="query">A vector of <see cref="VectorSetParameters.Dimensions"/> components: the caller applies the <see cref="VectorProjection"/>.</param>
     /// <param name="ef">The number of nearest elements to find, at least 1. A higher number takes longer and improves recall.</param>
     /// <param name="filter">Which elements may be returned; null: all.</param>
     /// <param name="effort">FILTER-EF: the most elements whose links a search with a filter follows; 0: no limit.</param>

@@ -65,7 +65,7 @@ internal sealed class AofLoad(
     public IReadOnlyList<byte[]> FunctionLibraries => _functions;
 
     /// <inheritdoc/>
-    public IndexSet Indexes { get; private set; } = IndexSet.Empty;
+    public IndexDefinitionSet Indexes { get; private set; } = IndexDefinitionSet.Empty;
 
     /// <inheritdoc/>
     public IReadOnlyList<string> SkippedModules => _loader.SkippedModules;
@@ -272,7 +272,7 @@ internal sealed class AofLoad(
             throw new AofFormatException($"a library of functions: {error}");
         }
 
-        replay.LoadIndexes(IndexSet.Of(_loader.Indexes));
+        replay.LoadIndexes(IndexDefinitionSet.Of(_loader.Indexes));
         return reader.Position;
     }
 }

@@ -24,7 +24,7 @@ internal sealed class AofProgress(IMailbox keyspace, Action look) : IKeyspaceWor
     public void Reset() => Volatile.Write(ref _isPosted, 0);
 
     /// <inheritdoc/>
-    public void Execute(KeyspaceTurn turn)
+    public void Execute(KeyspaceWorkContext turn)
     {
         Interlocked.Exchange(ref _isPosted, 0);
         look();

@@ -51,10 +51,10 @@ internal sealed class AofReplay : IDisposable
     public IReadOnlyList<byte[]> FunctionLibraries => _engine.Definitions.GetFunctionLibraries();
 
     /// <summary>The search indexes that were loaded.</summary>
-    public IndexSet Indexes => IndexSet.Of(_engine.Indexes.GetDefinitionRequests());
+    public IndexDefinitionSet Indexes => IndexDefinitionSet.Of(_engine.Indexes.GetDefinitionRequests());
 
     /// <summary>Loads the search indexes from an RDB.</summary>
-    public void LoadIndexes(IndexSet indexes) => _engine.Definitions.ReplaceIndexes(indexes);
+    public void LoadIndexes(IndexDefinitionSet indexes) => _engine.Definitions.ReplaceIndexes(indexes);
 
     /// <summary>Loads the function libraries from an RDB. Returns the error, or null.</summary>
     public string? LoadFunctions(IReadOnlyList<byte[]> libraries) => _engine.Definitions.ReplaceFunctionLibraries(libraries);
@@ -135,13 +135,13 @@ internal sealed class AofReplay : IDisposable
                 break;
             }
 
-            if (item == AofItem.Incomplete)
+            if (item == AofItemKind.Incomplete)
             {
                 needed = length;
                 break;
             }
 
-            if (item == AofItem.Command)
+            if (item == AofItemKind.Command)
             {
                 position += (int)length;
                 continue;
@@ -202,7 +202,7 @@ internal sealed class AofReplay : IDisposable
     }
 
     /// <summary>Scans the next item. Returns null if the write of the block that begins here was interrupted.</summary>
-    private static AofItem? ScanAt(AofFileReader reader, ReadOnlySpan<byte> bytes, long offset, out long length)
+    private static AofItemKind? ScanAt(AofFileReader reader, ReadOnlySpan<byte> bytes, long offset, out long length)
     {
         try
         {

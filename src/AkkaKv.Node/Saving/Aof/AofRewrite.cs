@@ -146,6 +146,6 @@ internal sealed class AofRewrite(
 
     private sealed class StreamSwitched(AofRewrite rewrite, BackgroundSave save, string? error) : IKeyspaceWork
     {
-        public void Execute(KeyspaceTurn turn) => rewrite.OnSwitched(save, error);
+        public void Execute(KeyspaceWorkContext turn) => rewrite.OnSwitched(save, error);
     }
 }

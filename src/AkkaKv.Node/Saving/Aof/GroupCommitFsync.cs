@@ -32,7 +32,7 @@ internal sealed class GroupCommitFsync(INetwork network, IMailbox keyspace, Acti
     public void Leave(AofStream stream) => _leftAt = stream.EndOffset;
 
     /// <inheritdoc/>
-    public void Execute(KeyspaceTurn turn)
+    public void Execute(KeyspaceWorkContext turn)
     {
         _isComing = false;
         fsync();

@@ -13,7 +13,7 @@ internal sealed class NodeAof
     private readonly AofDirectory _directory;
     private readonly AofRewrite _rewrite;
     private readonly RewriteSchedule _schedule;
-    private readonly AofTurnCoordinator _feed;
+    private readonly AofCommitCoordinator _feed;
 
     private AofState _state;
     private bool _suspendsFsync;
@@ -27,7 +27,7 @@ internal sealed class NodeAof
         _directory = new AofDirectory(context.Machine.Disk, directory, settings.Get(Setting.AppendDirName), settings.Get(Setting.AppendFileName));
         _schedule = new RewriteSchedule { Percentage = settings.Get(Setting.AofRewritePercentage), MinSize = settings.Get(Setting.AofRewriteMinSize) };
         _rewrite = new AofRewrite(context, _directory, _schedule, switched: () => _otherFilesSize = _directory.SizeWithoutLast(), OnRewriteFinished);
-        _feed = new AofTurnCoordinator(context, settings.Get(Setting.AppendFsync), settings.Get(Setting.AofTimestamps), commits, ScheduleRepair);
+        _feed = new AofCommitCoordinator(context, settings.Get(Setting.AppendFsync), settings.Get(Setting.AofTimestamps), commits, ScheduleRepair);
     }
 
     /// <summary>Holds replies until their writes are in the append-only file.</summary>
@@ -151,7 +151,7 @@ internal sealed class NodeAof
     /// <summary>Has the writer report its progress, because a client waits for an fsync.</summary>
     public void AwaitFsync() => Stream?.Writer.Await();
 
-    /// <inheritdoc cref="AofTurnCoordinator.Flush"/>
+    /// <inheritdoc cref="AofCommitCoordinator.Flush"/>
     public string? Flush() => _feed.Flush();
 
     /// <summary>Flushes the file at shutdown. Returns why stopping now would lose data, or null.</summary>

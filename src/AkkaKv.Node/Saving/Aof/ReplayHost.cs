@@ -52,7 +52,7 @@ internal sealed class ReplayHost(IClock clock, ILog? log = null) : IServerContro
     public long Offset => 0;
 
     /// <inheritdoc/>
-    public ConnectionBuffers Buffers => default;
+    public ConnectionBufferSizes Buffers => default;
 
     /// <inheritdoc/>
     public ProcessCounters GetCounters() => default;

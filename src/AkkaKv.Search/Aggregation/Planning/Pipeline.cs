@@ -70,4 +70,4 @@ internal sealed record SortStageTerminator(SortColumn[] Keys, int Offset, int? C
 internal readonly record struct SortColumn(int Column, bool IsDescending);
 
 /// <summary>Ends a stage with GROUPBY. Each output row has the values of <paramref name="Columns"/>, then the reducers' results.</summary>
-internal sealed record GroupStageTerminator(int[] Columns, Func<QueryBudget, Reducer>[] Reducers) : PipelineStageTerminator;
+internal sealed record GroupStageTerminator(int[] Columns, Func<AggregationBudget, Reducer>[] Reducers) : PipelineStageTerminator;

@@ -7,7 +7,7 @@ using AkkaKv.Search.Expressions;
 namespace AkkaKv.Search.Aggregation.Reducers;
 
 /// <summary>The COUNT_DISTINCT reducer, and the base class of other reducers that need each group's distinct values. Each state that it exports is a value and its number of occurrences.</summary>
-internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
+internal class DistinctReducer(int column, AggregationBudget budget) : Reducer(column)
 {
     // The pairs of a group and a value are in one table for all groups, since most groups are small.
     private readonly DistinctKeyTable _pairs = new(budget);
@@ -15,7 +15,7 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
     private readonly ChunkList<int> _distinct = new(budget);
     private readonly ValueWriter _pair = new();
 
-    protected QueryBudget Budget => budget;
+    protected AggregationBudget Budget => budget;
 
     public override void AddGroup() => _distinct.Add(0);
 
@@ -65,7 +65,7 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
             }
         }
 
-        foreach (WorkStep step in SlicedSort.Sort(order, Compare, budget.Meter))
+        foreach (WorkStep step in IncrementalSort.Sort(order, Compare, budget.Meter))
         {
             yield return step;
         }

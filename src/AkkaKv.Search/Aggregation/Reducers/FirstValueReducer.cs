@@ -6,7 +6,7 @@ using AkkaKv.Search.Expressions;
 namespace AkkaKv.Search.Aggregation.Reducers;
 
 /// <summary>FIRST_VALUE. Without BY, and among ties, the first row is that with the lowest rank and key.</summary>
-internal sealed class FirstValueReducer(int column, SortColumn? by, QueryBudget budget) : Reducer(column)
+internal sealed class FirstValueReducer(int column, SortColumn? by, AggregationBudget budget) : Reducer(column)
 {
     // For each group, the encoded sort value, rank, key and result of the first row so far.
     private readonly ChunkList<byte[]?> _firsts = new(budget);
@@ -30,7 +30,7 @@ internal sealed class FirstValueReducer(int column, SortColumn? by, QueryBudget 
         budget.Meter.AddBytes(2 * size);
         _encoded.Reset();
         _encoded.Encode([state.First, state.Second, state.Third, state.Fourth]);
-        budget.Take(_encoded.Pending.Length - (first?.Length ?? -QueryBudget.ArrayOverheadBytes));
+        budget.Take(_encoded.Pending.Length - (first?.Length ?? -AggregationBudget.ArrayOverheadBytes));
         first = _encoded.Pending.ToArray();
     }
 

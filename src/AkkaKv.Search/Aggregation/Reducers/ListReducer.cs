@@ -5,7 +5,7 @@ using AkkaKv.Search.Expressions;
 namespace AkkaKv.Search.Aggregation.Reducers;
 
 /// <summary>TOLIST: the different values in ascending order.</summary>
-internal sealed class ListReducer(int column, QueryBudget budget) : DistinctReducer(column, budget)
+internal sealed class ListReducer(int column, AggregationBudget budget) : DistinctReducer(column, budget)
 {
     private readonly ChunkList<Value> _lists = new(budget);
     private readonly ValueWriter _items = new();

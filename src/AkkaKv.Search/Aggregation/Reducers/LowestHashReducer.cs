@@ -6,18 +6,18 @@ using AkkaKv.Search.Expressions;
 namespace AkkaKv.Search.Aggregation.Reducers;
 
 /// <summary>Keeps the items with the lowest hashes in each group. They form a uniform sample that is the same on every node, and the shards' samples can be merged into one. Each exported state is a hash and its item.</summary>
-internal abstract class LowestHashReducer(int column, int size, QueryBudget budget) : Reducer(column)
+internal abstract class LowestHashReducer(int column, int size, AggregationBudget budget) : Reducer(column)
 {
     private static readonly Comparer<(double Hash, Value Item)> ByHash = Comparer<(double Hash, Value Item)>.Create((a, b) => a.Hash.CompareTo(b.Hash));
 
     private readonly ChunkList<List<(double Hash, Value Item)>> _samples = new(budget);
     private readonly ValueWriter _hashed = new();
 
-    protected QueryBudget Budget => budget;
+    protected AggregationBudget Budget => budget;
 
     public override void AddGroup()
     {
-        budget.Take(QueryBudget.ArrayOverheadBytes);
+        budget.Take(AggregationBudget.ArrayOverheadBytes);
         _samples.Add([]);
     }
 
@@ -63,5 +63,5 @@ internal abstract class LowestHashReducer(int column, int size, QueryBudget budg
 
     // A list has room for up to twice its entries.
     private static long BytesOf(in Value item) =>
-        (2 * Unsafe.SizeOf<(double, Value)>()) + (item.Kind >= ValueKind.Text ? QueryBudget.ArrayOverheadBytes + (long)item.Length : 0);
+        (2 * Unsafe.SizeOf<(double, Value)>()) + (item.Kind >= ValueKind.Text ? AggregationBudget.ArrayOverheadBytes + (long)item.Length : 0);
 }

@@ -15,7 +15,7 @@ internal enum NumericStatistic
 }
 
 /// <summary>The COUNT, SUM, AVG, MIN, MAX and STDDEV reducers. Each value is merged like a partial result of one row. Non-numeric values are skipped.</summary>
-internal sealed class NumberReducer(NumericStatistic statistic, int column, QueryBudget budget) : Reducer(column)
+internal sealed class NumberReducer(NumericStatistic statistic, int column, AggregationBudget budget) : Reducer(column)
 {
     // The state of each group. Level is the sum, the extreme or the mean; Squares is the sum of squared differences from the mean.
     private readonly ChunkList<(double Count, double Level, double Squares)> _states = new(budget);

@@ -10,18 +10,18 @@ internal sealed class ReducerParser(string function, string[] arguments, Func<st
     private int _position;
 
     /// <summary>Returns a factory that creates the reducer for a run.</summary>
-    public static Func<QueryBudget, Reducer> Parse(string function, string[] arguments, Func<string, int> columnOf)
+    public static Func<AggregationBudget, Reducer> Parse(string function, string[] arguments, Func<string, int> columnOf)
     {
         var parser = new ReducerParser(function, arguments, columnOf);
-        Func<QueryBudget, Reducer> create = parser.Read();
+        Func<AggregationBudget, Reducer> create = parser.Read();
         return parser._position == arguments.Length
             ? create
             : throw new SearchException($"Unknown argument `{arguments[parser._position]}` at position {parser._position} for {function}");
     }
 
-    private static Func<QueryBudget, Reducer> With(int column, Func<int, QueryBudget, Reducer> create) => budget => create(column, budget);
+    private static Func<AggregationBudget, Reducer> With(int column, Func<int, AggregationBudget, Reducer> create) => budget => create(column, budget);
 
-    private Func<QueryBudget, Reducer> Read() => function.ToUpperInvariant() switch
+    private Func<AggregationBudget, Reducer> Read() => function.ToUpperInvariant() switch
     {
         "COUNT" => arguments.Length == 0
             ? budget => new NumberReducer(NumericStatistic.Count, Pipeline.RankColumn, budget)
@@ -41,10 +41,10 @@ internal sealed class ReducerParser(string function, string[] arguments, Func<st
         _ => throw new SearchException($"No such reducer: {function}"),
     };
 
-    private Func<QueryBudget, Reducer> ReadStatistic(NumericStatistic statistic) =>
+    private Func<AggregationBudget, Reducer> ReadStatistic(NumericStatistic statistic) =>
         With(ReadColumn(), (column, budget) => new NumberReducer(statistic, column, budget));
 
-    private Func<QueryBudget, Reducer> ReadQuantile()
+    private Func<AggregationBudget, Reducer> ReadQuantile()
     {
         int column = ReadColumn();
         double share = ReadNumber();
@@ -62,7 +62,7 @@ internal sealed class ReducerParser(string function, string[] arguments, Func<st
         return budget => new QuantileReducer(column, share, budget);
     }
 
-    private Func<QueryBudget, Reducer> ReadSample()
+    private Func<AggregationBudget, Reducer> ReadSample()
     {
         int column = ReadColumn();
         double size = ReadNumber();
@@ -71,7 +71,7 @@ internal sealed class ReducerParser(string function, string[] arguments, Func<st
             : budget => new SampleReducer(column, (int)size, budget);
     }
 
-    private Func<QueryBudget, Reducer> ReadFirstValue()
+    private Func<AggregationBudget, Reducer> ReadFirstValue()
     {
         int column = ReadColumn();
         SortColumn? by = TryTake("BY") ? new SortColumn(ReadColumn(), IsDescending: !TryTake("ASC") && TryTake("DESC")) : null;

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 namespace AkkaKv.Search.Aggregation.Running;
 
 /// <summary>A list that grows in chunks without copying, so that a query step does not get slower as groups are added.</summary>
-internal sealed class ChunkList<T>(QueryBudget budget)
+internal sealed class ChunkList<T>(AggregationBudget budget)
 {
     private const int ChunkLength = 64;
 
@@ -17,7 +17,7 @@ internal sealed class ChunkList<T>(QueryBudget budget)
     {
         if (Count % ChunkLength == 0)
         {
-            budget.Take((ChunkLength * Unsafe.SizeOf<T>()) + QueryBudget.ArrayOverheadBytes);
+            budget.Take((ChunkLength * Unsafe.SizeOf<T>()) + AggregationBudget.ArrayOverheadBytes);
             _chunks.Add(new T[ChunkLength]);
         }
 

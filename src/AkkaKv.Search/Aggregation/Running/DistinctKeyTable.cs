@@ -7,7 +7,7 @@ namespace AkkaKv.Search.Aggregation.Running;
 /// Assigns consecutive numbers from 0 to distinct byte strings. It uses linear hashing: each new key splits one bucket, so no step waits for a resize. Keys are
 /// packed into blocks, which avoids a managed object for each.
 /// </summary>
-internal sealed class DistinctKeyTable(QueryBudget budget)
+internal sealed class DistinctKeyTable(AggregationBudget budget)
 {
     private const int None = -1;
     private const int BlockBytesMax = 64 * 1024;
@@ -60,7 +60,7 @@ internal sealed class DistinctKeyTable(QueryBudget budget)
         if (key.Length > _block.Length - _blockUsed)
         {
             int size = Math.Max(key.Length, Math.Clamp(2 * _block.Length, 256, BlockBytesMax));
-            budget.Take(size + QueryBudget.ArrayOverheadBytes);
+            budget.Take(size + AggregationBudget.ArrayOverheadBytes);
             (_block, _blockUsed) = (new byte[size], 0);
         }
 

@@ -10,7 +10,7 @@ using AkkaKv.Search.Text;
 namespace AkkaKv.Search.Aggregation.Running;
 
 /// <summary>Fills the rows of the first stage. A key is looked up only if the index does not have all that the row needs.</summary>
-internal sealed class DocumentLoader(Pipeline pipeline, SearchIndex index, long nowMs, StepMeter meter)
+internal sealed class DocumentLoader(Pipeline pipeline, SearchIndex index, long nowMs, QueryWorkMeter meter)
 {
     private readonly DocumentReader _reader = new(index.Database, index.Definition, nowMs, meter);
     private readonly bool _isHash = index.Definition.On == DocumentType.Hash;

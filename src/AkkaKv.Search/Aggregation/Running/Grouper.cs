@@ -9,7 +9,7 @@ namespace AkkaKv.Search.Aggregation.Running;
 /// Executes GROUPBY. Groups are numbered, and each reducer keeps its states by group number. A shard's partial result has the groups' keys first, then the
 /// states.
 /// </summary>
-internal sealed class Grouper(GroupStageTerminator grouping, QueryBudget budget) : RowCollector
+internal sealed class Grouper(GroupStageTerminator grouping, AggregationBudget budget) : RowCollector
 {
     // The fixed cost of a group lookup, in addition to its key's bytes.
     private const int LookupBytes = 256;
@@ -58,7 +58,7 @@ internal sealed class Grouper(GroupStageTerminator grouping, QueryBudget budget)
         while (TryAdvance(evaluation.Row));
     }
 
-    public override IEnumerable<WorkStep> Export(ShardRecordWriter part)
+    public override IEnumerable<WorkStep> Export(PartialAggregateWriter part)
     {
         for (int group = 0; group < _groups.Count; group++)
         {

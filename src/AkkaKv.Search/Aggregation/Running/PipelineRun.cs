@@ -20,11 +20,11 @@ internal sealed class PipelineRun
     private const int StepMicroseconds = 200;
 
     private readonly Pipeline _pipeline;
-    private readonly QueryBudget _budget;
+    private readonly AggregationBudget _budget;
     private readonly RowEvaluation _evaluation = new();
     private RowCollector _collector;
 
-    public PipelineRun(Pipeline pipeline, QueryBudget budget)
+    public PipelineRun(Pipeline pipeline, AggregationBudget budget)
     {
         (_pipeline, _budget) = (pipeline, budget);
         _collector = CollectorOf(pipeline.Stages[0]);
@@ -70,7 +70,7 @@ internal sealed class PipelineRun
 
     public IEnumerable<WorkStep> Export(IBufferWriter<byte> output)
     {
-        var part = new ShardRecordWriter(output, ShapeOf(_pipeline), _budget.Meter);
+        var part = new PartialAggregateWriter(output, ShapeOf(_pipeline), _budget.Meter);
         foreach (WorkStep step in _collector.Export(part))
         {
             yield return step;
@@ -80,7 +80,7 @@ internal sealed class PipelineRun
     }
 
     public IEnumerable<WorkStep> Import(ReadOnlyMemory<byte> part) =>
-        ShardRecordReader.Read(part, ShapeOf(_pipeline), _collector, _pipeline.Stages[0].Width, _budget.Meter);
+        PartialAggregateReader.Read(part, ShapeOf(_pipeline), _collector, _pipeline.Stages[0].Width, _budget.Meter);
 
     /// <summary>Runs the stages after the first.</summary>
     public IEnumerable<WorkStep> Finish()

@@ -19,7 +19,7 @@ internal abstract class RowCollector
     public abstract void Add(RowEvaluation evaluation);
 
     /// <summary>Writes the collected rows or groups as the records of a shard's partial result.</summary>
-    public abstract IEnumerable<WorkStep> Export(ShardRecordWriter part);
+    public abstract IEnumerable<WorkStep> Export(PartialAggregateWriter part);
 
     /// <summary>Merges one record of a shard's partial result.</summary>
     public abstract void Import(ref ValueReader record, bool isFirstOfPart);

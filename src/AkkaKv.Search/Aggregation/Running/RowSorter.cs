@@ -11,7 +11,7 @@ internal sealed class RowSorter : RowCollector
     private const double ExactMax = 1L << 53;
 
     private readonly SortStageTerminator _sorting;
-    private readonly QueryBudget _budget;
+    private readonly AggregationBudget _budget;
     private readonly long _keptMax;
     private readonly ValueWriter _encoded = new();
     private readonly Value[] _scratch;
@@ -22,7 +22,7 @@ internal sealed class RowSorter : RowCollector
     private long _offered;
     private bool _isSorted = true;
 
-    public RowSorter(SortStageTerminator sorting, int width, QueryBudget budget)
+    public RowSorter(SortStageTerminator sorting, int width, AggregationBudget budget)
     {
         (_sorting, _budget, _scratch) = (sorting, budget, new Value[width]);
         _keptMax = (long)sorting.Offset + sorting.Count ?? long.MaxValue;
@@ -44,7 +44,7 @@ internal sealed class RowSorter : RowCollector
 
     public override void Add(RowEvaluation evaluation) => Keep(evaluation.Row);
 
-    public override IEnumerable<WorkStep> Export(ShardRecordWriter part)
+    public override IEnumerable<WorkStep> Export(PartialAggregateWriter part)
     {
         part.Record.Encode(Value.Of(_offered));
         part.EndRecord();
@@ -91,7 +91,7 @@ internal sealed class RowSorter : RowCollector
         Array.Clear(_scratch);
         _best?.Clear();
         _best?.TrimExcess();
-        foreach (WorkStep step in _isSorted ? [] : SlicedSort.Sort(_rows, Compare, _budget.Meter))
+        foreach (WorkStep step in _isSorted ? [] : IncrementalSort.Sort(_rows, Compare, _budget.Meter))
         {
             yield return step;
         }
@@ -158,7 +158,7 @@ internal sealed class RowSorter : RowCollector
         }
 
         _encoded.Encode(row);
-        Account(_encoded.Pending.Length + QueryBudget.ArrayOverheadBytes);
+        Account(_encoded.Pending.Length + AggregationBudget.ArrayOverheadBytes);
         byte[] kept = _encoded.Pending.ToArray();
         if (_best is null)
         {
@@ -170,7 +170,7 @@ internal sealed class RowSorter : RowCollector
         }
         else
         {
-            Account(-(_best.DequeueEnqueue(kept, kept).Length + QueryBudget.ArrayOverheadBytes));
+            Account(-(_best.DequeueEnqueue(kept, kept).Length + AggregationBudget.ArrayOverheadBytes));
         }
     }
 

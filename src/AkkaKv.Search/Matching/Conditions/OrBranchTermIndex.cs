@@ -21,7 +21,7 @@ internal sealed class OrBranchTermIndex
 
     public OrBranchTermIndex(Condition[] alternatives)
     {
-        var chains = new Dictionary<byte[], int>(alternatives.Length, new NameComparer());
+        var chains = new Dictionary<byte[], int>(alternatives.Length, new TermNameComparer());
         _chains = chains.GetAlternateLookup<ReadOnlySpan<byte>>();
         for (int i = 0; i < alternatives.Length; i++)
         {

@@ -87,19 +87,19 @@ internal sealed class AggregateTarget : IFuzzTarget
             throw new FuzzFindingException("the merged part differs from the answer");
         }
 
-        if (part.WrittenCount <= 2 * ShardRecordWriter.HeaderBytes)
+        if (part.WrittenCount <= 2 * PartialAggregateWriter.HeaderBytes)
         {
             return;
         }
 
-        byte[] records = part.WrittenSpan[ShardRecordWriter.HeaderBytes..^ShardRecordWriter.HeaderBytes].ToArray();
+        byte[] records = part.WrittenSpan[PartialAggregateWriter.HeaderBytes..^PartialAggregateWriter.HeaderBytes].ToArray();
         for (int i = end + 1, position = 0; i + 1 < input.Length; i += 2)
         {
             records[position = (position + input[i]) % records.Length] = input[i + 1];
         }
 
         var changed = new ArrayBufferWriter<byte>();
-        var writer = new ShardRecordWriter(changed, PipelineRun.ShapeOf(Parse().Pipeline), new StepMeter());
+        var writer = new PartialAggregateWriter(changed, PipelineRun.ShapeOf(Parse().Pipeline), new QueryWorkMeter());
         writer.Record.Append(records);
         writer.End();
         ReplyOf(scope => Parse().Merge([part.WrittenMemory, changed.WrittenMemory], scope));

@@ -80,7 +80,7 @@ internal static class SampleStores
     {
         var output = new ArrayBufferWriter<byte>();
         using StoreSnapshot snapshot = store.TryBeginSnapshot()!;
-        var dump = new StoreDump(snapshot, output, Preamble);
+        var dump = new StoreRdbWriter(snapshot, output, Preamble);
         while (!dump.Continue(1 << 20))
         {
             // Write the RDB slice by slice until it is complete.

@@ -32,7 +32,7 @@ internal sealed class VectorSetTarget : IFuzzTarget
         Database.Remove("key"u8);
         int dimensions = random.Next(1, 5);
         Database.CreateVectorSet(
-            "key"u8, new VectorSetShape(dimensions, (Quantization)random.Next(3), VectorSetShape.MMin, random.Next(4) == 0 ? dimensions + 1 : 0));
+            "key"u8, new VectorSetParameters(dimensions, (Quantization)random.Next(3), VectorSetParameters.MMin, random.Next(4) == 0 ? dimensions + 1 : 0));
         for (int elements = random.Next(1, 12); elements > 0; elements--)
         {
             Add("key"u8, (byte)random.Next(256));

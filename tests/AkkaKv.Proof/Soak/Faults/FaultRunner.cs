@@ -5,7 +5,7 @@ using AkkaKv.Proof.Soak.Watching;
 namespace AkkaKv.Proof.Soak.Faults;
 
 /// <summary>Injects one fault after another until the time is over. After each, the topology must recover by itself.</summary>
-internal sealed class FaultRunner(ProofTopology topology, RandomFaultPicker menu, TopologyWatch watch, Timeline timeline, RunClock clock, Random random)
+internal sealed class FaultRunner(SoakTestCluster topology, RandomFaultPicker menu, TopologyWatch watch, Timeline timeline, RunClock clock, Random random)
 {
     /// <summary>Time limit, after a fault is healed, for one master with all replicas caught up. Generous, because the machine may be busy.</summary>
     public static readonly TimeSpan RestMax = TimeSpan.FromSeconds(60);

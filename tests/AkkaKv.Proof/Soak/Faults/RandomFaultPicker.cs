@@ -14,7 +14,7 @@ namespace AkkaKv.Proof.Soak.Faults;
 /// <param name="random">The source of all random choices.</param>
 /// <param name="chosen">The names of the faults to draw from; empty for all that the topology allows.</param>
 /// <param name="hasQuorum">Whether the data nodes form a quorum and have append-only files, so that a majority of them can be killed at once.</param>
-internal sealed class RandomFaultPicker(ProofTopology topology, Random random, IReadOnlyList<string> chosen, bool hasQuorum)
+internal sealed class RandomFaultPicker(SoakTestCluster topology, Random random, IReadOnlyList<string> chosen, bool hasQuorum)
 {
     /// <summary>The names of all faults.</summary>
     public static readonly IReadOnlyList<string> Names = ["kill", "kill-master", "pause", "cut", "drop", "drop-one-way", "isolate", "delay", "failover",

@@ -6,7 +6,7 @@ namespace AkkaKv.Proof.Soak.Links;
 /// <summary>
 /// A proxy for one loopback port of a process. It finds the process behind each connection, so that faults can affect the link between just two processes.
 /// </summary>
-internal sealed class LinkProxy(LinkRules rules, string target, int port, int targetPort)
+internal sealed class LinkProxy(NetworkLinkFaults rules, string target, int port, int targetPort)
 {
     private Socket? _listener;
 
@@ -60,7 +60,7 @@ internal sealed class LinkProxy(LinkRules rules, string target, int port, int ta
             near.NoDelay = far.NoDelay = true;
             int sourcePort = ((IPEndPoint)near.RemoteEndPoint!).Port;
             await far.ConnectAsync(IPAddress.Loopback, targetPort);
-            await new LinkConnection(rules, near, far, sourcePort, target).RunAsync();
+            await new ProxiedConnection(rules, near, far, sourcePort, target).RunAsync();
         }
         catch (SocketException)
         {

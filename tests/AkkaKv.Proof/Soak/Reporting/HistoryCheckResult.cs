@@ -24,12 +24,12 @@ internal sealed record HistoryCheckResult(int Acknowledged, int Lost, int Safe, 
         int acknowledged = 0, lost = 0, stretches = 0, undecided = 0;
         foreach (string key in WorkloadPlan.Collections)
         {
-            AddsCheckResult account = AcknowledgedAddsChecker.Account(key, byKey[key], final.Collections[key], replaced);
+            AcknowledgedAddsCheckResult account = AcknowledgedAddsChecker.Account(key, byKey[key], final.Collections[key], replaced);
             acknowledged += account.Acknowledged;
             lost += account.LostAsAllowed;
             violations.AddRange(account.Violations);
         }
-        AddsCheckResult safe = AcknowledgedAddsChecker.Account(
+        AcknowledgedAddsCheckResult safe = AcknowledgedAddsChecker.Account(
             WorkloadPlan.SafeList, byKey[WorkloadPlan.SafeList], final.Collections[WorkloadPlan.SafeList], []);
         violations.AddRange(safe.Violations);
         foreach (string key in WorkloadPlan.Counters)

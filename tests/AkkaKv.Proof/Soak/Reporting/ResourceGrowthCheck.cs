@@ -4,7 +4,7 @@ using AkkaKv.Proof.Soak.Watching;
 namespace AkkaKv.Proof.Soak.Reporting;
 
 /// <summary>The resource use of one run of a process, after warm-up and at the end.</summary>
-internal sealed record ProcessGrowth(string Name, int Start, TimeSpan Age, long ResidentKbEarly, long ResidentKbLate, int HandlesEarly, int HandlesLate);
+internal sealed record ProcessResourceGrowth(string Name, int Start, TimeSpan Age, long ResidentKbEarly, long ResidentKbLate, int HandlesEarly, int HandlesLate);
 
 /// <summary>Looks for memory and handles that only grow.</summary>
 internal static class ResourceGrowthCheck
@@ -18,9 +18,9 @@ internal static class ResourceGrowthCheck
     private const long WarmUs = 20_000_000;
 
     /// <summary>One entry for each run of a process that lasted long enough to be judged.</summary>
-    public static IReadOnlyList<ProcessGrowth> Of(IEnumerable<ResourceSample> samples)
+    public static IReadOnlyList<ProcessResourceGrowth> Of(IEnumerable<ResourceSample> samples)
     {
-        var growth = new List<ProcessGrowth>();
+        var growth = new List<ProcessResourceGrowth>();
         foreach (var start in samples.GroupBy(sample => (sample.Name, sample.Start)))
         {
             ResourceSample[] all = [.. start.OrderBy(sample => sample.AtUs)];
@@ -32,7 +32,7 @@ internal static class ResourceGrowthCheck
 
             // Use the minimum of several samples at each end, so that a brief peak does not count as growth.
             int few = Math.Min(5, warm.Length / 2);
-            growth.Add(new ProcessGrowth(start.Key.Name, start.Key.Start, TimeSpan.FromMicroseconds(all[^1].AtUs - all[0].AtUs),
+            growth.Add(new ProcessResourceGrowth(start.Key.Name, start.Key.Start, TimeSpan.FromMicroseconds(all[^1].AtUs - all[0].AtUs),
                 warm.Take(few).Min(sample => sample.ResidentKb), warm.TakeLast(few).Min(sample => sample.ResidentKb),
                 warm.Take(few).Min(sample => sample.Handles), warm.TakeLast(few).Min(sample => sample.Handles)));
         }
@@ -40,9 +40,9 @@ internal static class ResourceGrowthCheck
     }
 
     /// <summary>A violation for each resource that grew beyond its limit.</summary>
-    public static IEnumerable<Violation> Violations(IEnumerable<ProcessGrowth> growth)
+    public static IEnumerable<Violation> Violations(IEnumerable<ProcessResourceGrowth> growth)
     {
-        foreach (ProcessGrowth process in growth)
+        foreach (ProcessResourceGrowth process in growth)
         {
             if (process.HandlesLate - process.HandlesEarly > HandlesMax)
             {

@@ -35,12 +35,12 @@ internal static class ScalingRun
             node.Start();
         }
 
-        var router = new FixedPortRoute(WorkloadPlan.RouterRoute, topology.Router.Port);
+        var router = new FixedPortServerLocator(WorkloadPlan.RouterRoute, topology.Router.Port);
         OwnCountersWorkload[] counters = [.. Enumerable.Range(0, CountingClients).Select(number => new OwnCountersWorkload($"{number}"))];
         IWorkload[] workloads =
         [
             .. counters, .. WorkloadPlan.OfRoute(router, replicas: 0), new DeleteWorkload(WorkloadPlan.DeletePrefix),
-            new AddWorkload("RPUSH", WorkloadPlan.Collections[0], "a", 0), new AddWorkload("SADD", WorkloadPlan.Collections[2], "b", 0),
+            new UniqueElementAddWorkload("RPUSH", WorkloadPlan.Collections[0], "a", 0), new UniqueElementAddWorkload("SADD", WorkloadPlan.Collections[2], "b", 0),
         ];
         WorkloadClient[] clients = [.. workloads.Select((workload, i) => new WorkloadClient(router, workload, history, paceMs, new Random((seed * 1000) + i)))];
         await ServesAsync(clients[0], clock);

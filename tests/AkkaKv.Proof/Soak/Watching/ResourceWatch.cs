@@ -12,7 +12,7 @@ namespace AkkaKv.Proof.Soak.Watching;
 internal readonly record struct ResourceSample(long AtUs, string Name, int Start, long ResidentKb, int Handles);
 
 /// <summary>Samples every process's resource use every few seconds. Needs /proc.</summary>
-internal sealed class ResourceWatch(ProofTopology topology, RunClock clock)
+internal sealed class ResourceWatch(SoakTestCluster topology, RunClock clock)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 

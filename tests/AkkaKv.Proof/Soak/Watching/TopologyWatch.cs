@@ -5,12 +5,12 @@ using AkkaKv.Proof.Soak.Topology;
 namespace AkkaKv.Proof.Soak.Watching;
 
 /// <summary>Polls the roles of all data nodes several times a second, and records the master terms.</summary>
-internal sealed class TopologyWatch(ProofTopology topology, RunClock clock, Timeline timeline)
+internal sealed class TopologyWatch(SoakTestCluster topology, RunClock clock, Timeline timeline)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _gate = new();
-    private readonly ObservedTermLog _log = new(topology.DataNodes.Count());
+    private readonly ObservedMasterTermLog _log = new(topology.DataNodes.Count());
     private long _calmAtUs = -1;
     private string _shown = "";
 
@@ -30,7 +30,7 @@ internal sealed class TopologyWatch(ProofTopology topology, RunClock clock, Time
     public long CalmAtUs => Interlocked.Read(ref _calmAtUs);
 
     /// <summary>All master terms so far.</summary>
-    public IReadOnlyList<ObservedTerm> Terms()
+    public IReadOnlyList<ObservedMasterTerm> Terms()
     {
         lock (_gate)
         {

@@ -10,7 +10,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.Proof.Soak.Workloads;
 
 /// <summary>A route that always leads to the same port: the router, or one data node.</summary>
-internal sealed class FixedPortRoute(string name, int port) : IClientRoute
+internal sealed class FixedPortServerLocator(string name, int port) : IServerLocator
 {
     /// <inheritdoc/>
     public string Name => name;
@@ -20,7 +20,7 @@ internal sealed class FixedPortRoute(string name, int port) : IClientRoute
 }
 
 /// <summary>Finds the master by asking the sentinels one after another, as Sentinel-aware clients do.</summary>
-internal sealed class SentinelRoute(ProofTopology topology) : IClientRoute
+internal sealed class SentinelMasterLocator(SoakTestCluster topology) : IServerLocator
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
 

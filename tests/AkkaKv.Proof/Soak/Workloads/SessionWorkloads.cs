@@ -85,7 +85,7 @@ internal sealed class RestrictedUserWorkload : IWorkload
 }
 
 /// <summary>Blocks for rare jobs, as a worker does. A nil reply before the timeout would stop such a worker.</summary>
-internal sealed class WaitingWorkload(string queue) : IWorkload
+internal sealed class BlockingPopWorkload(string queue) : IWorkload
 {
     private const int Seconds = 3;
 

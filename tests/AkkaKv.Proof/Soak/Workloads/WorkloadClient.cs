@@ -17,7 +17,7 @@ namespace AkkaKv.Proof.Soak.Workloads;
 /// <param name="history">Records the outcome of each operation.</param>
 /// <param name="paceMs">Mean time between two operations in milliseconds.</param>
 /// <param name="random">The random source for the client's operations and pauses.</param>
-internal sealed class WorkloadClient(IClientRoute route, IWorkload workload, History history, int paceMs, Random random) : IDisposable
+internal sealed class WorkloadClient(IServerLocator route, IWorkload workload, History history, int paceMs, Random random) : IDisposable
 {
     private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan ConnectPatience = TimeSpan.FromSeconds(2);

@@ -4,7 +4,7 @@ using AkkaKv.Proof.Soak.Topology;
 namespace AkkaKv.Proof.Soak.Workloads;
 
 /// <summary>The clients of a run and their keys.</summary>
-internal sealed class WorkloadPlan(ProofTopology topology, int replicas)
+internal sealed class WorkloadPlan(SoakTestCluster topology, int replicas)
 {
     /// <summary>The name of the client route through the router, on which write outages are measured.</summary>
     public const string RouterRoute = "router";
@@ -31,39 +31,39 @@ internal sealed class WorkloadPlan(ProofTopology topology, int replicas)
     /// <summary>All clients of a run.</summary>
     public IEnumerable<WorkloadClient> Clients(History history, int paceMs, int seed)
     {
-        var router = new FixedPortRoute(RouterRoute, topology.Router.Port);
-        var sentinels = new SentinelRoute(topology);
-        var clients = new List<(IClientRoute Route, IWorkload Workload)>
+        var router = new FixedPortServerLocator(RouterRoute, topology.Router.Port);
+        var sentinels = new SentinelMasterLocator(topology);
+        var clients = new List<(IServerLocator Route, IWorkload Workload)>
         {
-            (router, new AddWorkload("RPUSH", Collections[0], "a", 0)),
-            (router, new AddWorkload("RPUSH", Collections[0], "b", 0)),
-            (sentinels, new AddWorkload("RPUSH", Collections[1], "c", 0)),
-            (router, new AddWorkload("SADD", Collections[2], "d", 0)),
-            (router, new AddWorkload("RPUSH", SafeList, "e", replicas)),
-            (sentinels, new AddWorkload("RPUSH", SafeList, "f", replicas)),
+            (router, new UniqueElementAddWorkload("RPUSH", Collections[0], "a", 0)),
+            (router, new UniqueElementAddWorkload("RPUSH", Collections[0], "b", 0)),
+            (sentinels, new UniqueElementAddWorkload("RPUSH", Collections[1], "c", 0)),
+            (router, new UniqueElementAddWorkload("SADD", Collections[2], "d", 0)),
+            (router, new UniqueElementAddWorkload("RPUSH", SafeList, "e", replicas)),
+            (sentinels, new UniqueElementAddWorkload("RPUSH", SafeList, "f", replicas)),
             (router, new DeleteWorkload(DeletePrefix)),
         };
-        foreach (IClientRoute route in (IClientRoute[])[router, sentinels])
+        foreach (IServerLocator route in (IServerLocator[])[router, sentinels])
         {
             clients.AddRange(OfRoute(route, replicas).Select(workload => (route, workload)));
         }
 
         clients.AddRange(topology.DataNodes.Select(node =>
-            ((IClientRoute)new FixedPortRoute(node.Name, node.Port + topology.ClientOffset), (IWorkload)new ReadWorkload(Counters[0]))));
+            ((IServerLocator)new FixedPortServerLocator(node.Name, node.Port + topology.ClientOffset), (IWorkload)new ReadWorkload(Counters[0]))));
         return clients.Select((client, i) => new WorkloadClient(client.Route, client.Workload, history, paceMs, new Random((seed * 1000) + i)));
     }
 
     /// <summary>The workloads that run on every route to the master.</summary>
     /// <param name="route">The route by which the clients reach the master.</param>
     /// <param name="replicas">How many replicas must have the elements before a scan.</param>
-    public static IEnumerable<IWorkload> OfRoute(IClientRoute route, int replicas) =>
+    public static IEnumerable<IWorkload> OfRoute(IServerLocator route, int replicas) =>
     [
         new CounterWorkload($"counter:{route.Name}"),
         new CounterWorkload($"counter:{route.Name}"),
         new ScanWorkload(["SCAN"], element => ["SET", element, route.Name], replicas),
         new ScanWorkload(["SSCAN", $"scanned-set:{route.Name}"], element => ["SADD", $"scanned-set:{route.Name}", element], replicas),
         new RestrictedUserWorkload(),
-        new WaitingWorkload($"queue:{route.Name}"),
+        new BlockingPopWorkload($"queue:{route.Name}"),
         new ScriptWorkload(),
         new TransferWorkload(TransferWorkload.Prefix + route.Name),
         new QueueWorkload(Queue, $"{route.Name[0]}"),

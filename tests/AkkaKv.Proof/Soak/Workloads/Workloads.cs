@@ -7,7 +7,7 @@ namespace AkkaKv.Proof.Soak.Workloads;
 /// <param name="key">The key of the list or set.</param>
 /// <param name="name">A name that is part of every element, so that no other client adds the same element.</param>
 /// <param name="waitFor">Replicas that WAIT must count before the element counts as acknowledged; 0: no WAIT.</param>
-internal sealed class AddWorkload(string command, string key, string name, int waitFor) : IWorkload
+internal sealed class UniqueElementAddWorkload(string command, string key, string name, int waitFor) : IWorkload
 {
     private const string WaitMs = "1000";
 

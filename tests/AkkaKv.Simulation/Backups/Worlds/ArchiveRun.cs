@@ -9,7 +9,7 @@ using AkkaKv.Simulation.Failures;
 namespace AkkaKv.Simulation.Backups.Worlds;
 
 /// <summary>A simulation run with a backup archive. The archive is verified whenever its writer ends, and finally restored to several points in time.</summary>
-internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBudget budget) : BackupToolRun(source, plan, budget)
+internal abstract class ArchiveRun(ClusterSimulation source, BackupPlan plan, DataLossBudget budget) : BackupToolRun(source, plan, budget)
 {
     /// <summary>A restore point may include writes that were sent up to this long after its time.</summary>
     private const long LateWriteMaxMs = 2_500;

@@ -8,7 +8,7 @@ using AkkaKv.Simulation.Failures;
 namespace AkkaKv.Simulation.Backups.Worlds;
 
 /// <summary>A simulation run in which <c>backup follow</c> runs as a service.</summary>
-internal sealed class BackupFollowRun(ClusterWorld source, BackupPlan plan, LossBudget budget) : ArchiveRun(source, plan, budget)
+internal sealed class BackupFollowRun(ClusterSimulation source, BackupPlan plan, DataLossBudget budget) : ArchiveRun(source, plan, budget)
 {
     /// <summary>The Unix times at which a data node exited or a slot move made a step.</summary>
     private readonly List<long> _eventTimesMs = [];

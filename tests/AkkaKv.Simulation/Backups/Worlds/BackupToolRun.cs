@@ -16,7 +16,7 @@ internal abstract class BackupToolRun
 
     private readonly FlushAndSwapClient _scratch;
 
-    protected BackupToolRun(ClusterWorld source, BackupPlan plan, LossBudget budget)
+    protected BackupToolRun(ClusterSimulation source, BackupPlan plan, DataLossBudget budget)
     {
         (Source, Plan, Random) = (source, plan, new SimulationRandom(plan.Seed));
         Tool = new ToolHost(source, Random.Fork());
@@ -27,7 +27,7 @@ internal abstract class BackupToolRun
 
     public BackupPlan Plan { get; }
 
-    protected ClusterWorld Source { get; }
+    protected ClusterSimulation Source { get; }
 
     protected SimulationRandom Random { get; }
 
@@ -41,7 +41,7 @@ internal abstract class BackupToolRun
     private bool HasForeignNode => Source.Counts.ContainsKey("foreign-directory");
 
     /// <summary>Draws the backup or copy tool for a simulation; null if it has none.</summary>
-    public static BackupToolRun? Draw(ulong seed, ClusterWorld source, LossBudget budget) => BackupPlan.Draw(seed, source.Options) switch
+    public static BackupToolRun? Draw(ulong seed, ClusterSimulation source, DataLossBudget budget) => BackupPlan.Draw(seed, source.Options) switch
     {
         null => null,
         { Job: BackupPlan.Copy } plan => new CopyRun(source, plan, budget),
@@ -76,7 +76,7 @@ internal abstract class BackupToolRun
     public abstract void Finish();
 
     /// <summary>The address of a router or of a data node that the operator has not removed.</summary>
-    protected ServerConnectionOptions DrawAccess(ClusterWorld cluster) =>
+    protected ServerConnectionOptions DrawAccess(ClusterSimulation cluster) =>
         ToolHost.AccessTo(Random.Pick([.. Random.Chance(0.5) && !HasForeignNode ? cluster.DataHosts : cluster.Hosts.Where(host => host.HasRouter)]));
 
     /// <summary>Starts a job again and again, as a service manager would, until <paramref name="isDone"/> accepts a process that has ended.</summary>

@@ -7,7 +7,7 @@ using AkkaKv.Simulation.Failures;
 namespace AkkaKv.Simulation.Backups.Worlds;
 
 /// <summary><c>copy</c> runs as a service while both clusters have faults, and cuts over at the end while clients write.</summary>
-internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget budget) : BackupToolRun(source, plan, budget)
+internal sealed class CopyRun(ClusterSimulation source, BackupPlan plan, DataLossBudget budget) : BackupToolRun(source, plan, budget)
 {
     private const long PauseMs = 600_000;
 

@@ -6,7 +6,7 @@ namespace AkkaKv.Simulation.Backups.Worlds;
 
 /// <summary>A client of two databases of its own, with commands that are hard to replay into other shards: flushes, swaps and writes across slots.</summary>
 /// <remarks>The client's replies are not checked, since the target cluster only has to end up like the source.</remarks>
-internal sealed class FlushAndSwapClient(ClusterWorld source, SimulationRandom random)
+internal sealed class FlushAndSwapClient(ClusterSimulation source, SimulationRandom random)
 {
     private const long TimeoutMs = 1_000;
 

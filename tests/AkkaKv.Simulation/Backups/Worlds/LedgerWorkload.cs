@@ -6,7 +6,7 @@ using AkkaKv.Simulation.Workloads;
 namespace AkkaKv.Simulation.Backups.Worlds;
 
 /// <summary>Clients that append unique numbers to lists in all shards and two databases. So any state of the lists tells exactly which writes it has.</summary>
-internal sealed class LedgerWorkload(ClusterWorld source, SimulationRandom random)
+internal sealed class LedgerWorkload(ClusterSimulation source, SimulationRandom random)
 {
     private const int Lists = 12;
     private const int Clients = 2;
@@ -17,7 +17,7 @@ internal sealed class LedgerWorkload(ClusterWorld source, SimulationRandom rando
     public bool IsPaused { get; set; }
 
     /// <summary>The numbers in all lists of a cluster at rest.</summary>
-    public static List<int> Read(ClusterWorld cluster)
+    public static List<int> Read(ClusterSimulation cluster)
     {
         var router = cluster.Hosts.First(host => host.HasRouter);
         string[][] reads = [.. Enumerable.Range(0, Lists).SelectMany(list => new[] { Select(list), ["LRANGE", KeyOf(list), "0", "-1"] })];

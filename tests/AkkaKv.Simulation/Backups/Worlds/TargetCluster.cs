@@ -23,7 +23,7 @@ internal sealed class TargetCluster
     private int _aimedStrikesLeft;
 
     /// <summary>Starts the cluster, and runs until it is healthy.</summary>
-    public TargetCluster(ClusterWorld source, ClusterOptions options, SimulationRandom random)
+    public TargetCluster(ClusterSimulation source, ClusterOptions options, SimulationRandom random)
     {
         World = source.AddSite(options, random);
         World.MoveChecker.ExpectsFlushes = true;
@@ -34,7 +34,7 @@ internal sealed class TargetCluster
         _recovery.Await();
     }
 
-    public ClusterWorld World { get; }
+    public ClusterSimulation World { get; }
 
     public void BeginFaults()
     {
@@ -65,7 +65,7 @@ internal sealed class TargetCluster
             || ranges.Items.Any(range => range.Items.Skip(2).Any(server => server[2].Text == id.Text));
 
     /// <summary>A restore is over so quickly that faults at random times would miss it.</summary>
-    private void OnSent(TcpEnd end, ReadOnlySpan<byte> bytes)
+    private void OnSent(SimulatedTcpEndpoint end, ReadOnlySpan<byte> bytes)
     {
         if (_aimedStrikesLeft == 0 || !ToolHost.HasAddress(end.Host) || !World.Random.Chance(bytes.Length > 500 ? 0.2 : 0.02))
         {

@@ -32,7 +32,7 @@ internal sealed class EngineHost : IServerControl, IReplicationControl, IReplica
 
     public long OutputBytes => 0;
 
-    public ConnectionBuffers Buffers => default;
+    public ConnectionBufferSizes Buffers => default;
 
     public ProcessCounters GetCounters() => default;
 

@@ -19,7 +19,7 @@ internal sealed class KeyGroup : ICheckedKeys
     /// The possible states of the group's keys. Null as long as every outcome was known and every reply as expected: then the only state is the one in the
     /// reference engine.
     /// </summary>
-    private PossibleStates? _states;
+    private PossibleKeyGroupStates? _states;
     private long _lastSeenMs;
     private int _unknown;
 
@@ -83,7 +83,7 @@ internal sealed class KeyGroup : ICheckedKeys
     public bool AllowsScan(string key, bool isListed)
     {
         var index = Keys.ToList().IndexOf(key);
-        bool IsPossibleIn(PossibleStates states) =>
+        bool IsPossibleIn(PossibleKeyGroupStates states) =>
             states.Reachable(_context.MayHaveLostSince(_lastSeenMs), mayEvict: true).Any(state => state.Keys[index] is not null == isListed)
                 || states.IsOverBudget;
         return (_states is null ? _engine.Run("EXISTS", key).Integer == 1 == isListed : IsPossibleIn(_states))
@@ -112,14 +112,14 @@ internal sealed class KeyGroup : ICheckedKeys
     }
 
     /// <summary>Replays the key group's history, up to the first request whose reply no possible state explains.</summary>
-    private PossibleStates Replay(bool isExhaustive, out HistoryStep? unexplained)
+    private PossibleKeyGroupStates Replay(bool isExhaustive, out HistoryStep? unexplained)
     {
-        var states = _states = new PossibleStates(new ReferenceKeys(_engine, Keys), _context.Target, isExhaustive);
+        var states = _states = new PossibleKeyGroupStates(new ReferenceKeys(_engine, Keys), _context.Target, isExhaustive);
         unexplained = _steps.Find(step => !states.TryTake(step));
         return states;
     }
 
-    private InvariantViolation Violation(PossibleStates states, HistoryStep step)
+    private InvariantViolation Violation(PossibleKeyGroupStates states, HistoryStep step)
     {
         var possible = states.RepliesTo(step).Select(ReplyClassifier.Show).Distinct().ToList();
         var shown = string.Join(" or ", possible.Take(ShownReplies)) + (possible.Count > ShownReplies ? $" or {possible.Count - ShownReplies} others" : "");

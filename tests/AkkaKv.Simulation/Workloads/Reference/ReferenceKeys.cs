@@ -9,12 +9,12 @@ internal sealed class ReferenceKeys(ReferenceEngine engine, IReadOnlyList<string
 
     private KeyState?[] _loaded = [.. names.Select(engine.Capture)];
 
-    public GroupState Empty => new(new KeyState?[names.Count], Applied: 0);
+    public KeyGroupState Empty => new(new KeyState?[names.Count], Applied: 0);
 
     /// <summary>The total cost of all requests run in the reference engine; one on small values costs 1.</summary>
     public long Work { get; private set; }
 
-    public (RespValue Reply, GroupState After) Run(GroupState before, Request request)
+    public (RespValue Reply, KeyGroupState After) Run(KeyGroupState before, Request request)
     {
         Load(before);
         var reply = engine.Run(request);
@@ -28,7 +28,7 @@ internal sealed class ReferenceKeys(ReferenceEngine engine, IReadOnlyList<string
         return (reply, before with { Keys = _loaded });
     }
 
-    private void Load(GroupState state)
+    private void Load(KeyGroupState state)
     {
         for (var index = 0; index < names.Count; index++)
         {

@@ -5,7 +5,7 @@ using AkkaKv.Simulation.Workloads.Reference;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>The Lua code of <see cref="DataShapes.Scripts"/>, and a client that loads it again and again, as deployments of an application do.</summary>
+/// <summary>The Lua code of <see cref="CoreWritePatterns.Scripts"/>, and a client that loads it again and again, as deployments of an application do.</summary>
 internal static class ScriptLibrary
 {
     public const string Script = "redis.call('RPUSH', KEYS[2], ARGV[1]) return redis.call('INCR', KEYS[1])";

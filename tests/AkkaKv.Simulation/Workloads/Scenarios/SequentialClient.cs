@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Workloads.Reference;
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
 /// <summary>Works on a group of keys for a while, then leaves it to the final check and begins another.</summary>
-internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine reference, SimulationRandom random, string role, params DataShape[] shapes)
+internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine reference, SimulationRandom random, string role, params KeyGroupWritePattern[] shapes)
 {
     private const int PipelineLengthMax = 3;
 
@@ -13,7 +13,7 @@ internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine 
 
     private readonly Client _client = new(context, random, role);
     private readonly List<KeyGroup> _earlier = [];
-    private DataShape _shape = shapes[0];
+    private KeyGroupWritePattern _shape = shapes[0];
     private KeyGroup? _group;
     private int _groupLength;
     private int _writes;
@@ -64,22 +64,22 @@ internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine 
             _earlier.Add(_group);
         }
 
-        _shape = random.Pick<DataShape>(shapes);
+        _shape = random.Pick<KeyGroupWritePattern>(shapes);
         var lengthMax = context.Target.KeepsAcknowledgedWrites ? GroupLengthMax : Math.Min(GroupLengthMax, LossyGroupLengthMax);
         (_groupLength, _writes) = ((int)random.Between((lengthMax + 2) / 3, lengthMax), 0);
         var keys = _shape.NewKeys(context);
-        return _group = new KeyGroup(context, reference, keys, keys.SelectMany(DataShape.ReadsOf));
+        return _group = new KeyGroup(context, reference, keys, keys.SelectMany(KeyGroupWritePattern.ReadsOf));
     }
 
     private Request DrawRead(KeyGroup group)
     {
-        var reads = DataShape.ReadsOf(group.Keys[(int)random.Between(0, group.Keys.Count - 1)]);
+        var reads = KeyGroupWritePattern.ReadsOf(group.Keys[(int)random.Between(0, group.Keys.Count - 1)]);
         return random.Chance(0.6) ? reads[0] : random.Pick<Request>(reads);
     }
 
     private Request DrawWrite(KeyGroup group)
     {
-        var write = _shape.Write(new WriteDrawContext(context, random, group.Keys, _writes));
+        var write = _shape.Write(new RandomWriteContext(context, random, group.Keys, _writes));
         Writing?.Invoke(write);
         return write;
     }

@@ -65,7 +65,7 @@ internal sealed class RecordedShard(MemoryArchive archive)
             FunctionLibraries = [.. Node.Engine.Definitions.GetFunctionLibraries()],
             IndexDefinitions = Node.Engine.Indexes.GetDefinitionRequests(),
         };
-        var dump = new StoreDump(snapshot, output, preamble);
+        var dump = new StoreRdbWriter(snapshot, output, preamble);
         while (!dump.IsFinished)
         {
             dump.Continue(int.MaxValue);

@@ -27,13 +27,13 @@ public abstract class ReplayTest : IDisposable
 
     private protected MemoryArchive Archive { get; } = new();
 
-    private protected EngineTarget Target { get; } = new();
+    private protected EngineRestoreTarget Target { get; } = new();
 
     private protected RecordedShard Source { get; }
 
     private protected RecordedShard Other { get; }
 
-    private protected Replayer Replayer { get; set; }
+    private protected RestorePointReplayer Replayer { get; set; }
 
     /// <summary>The target's keys as "a=1 b=2", if all are strings in database 0.</summary>
     private protected string Strings =>
@@ -63,7 +63,7 @@ public abstract class ReplayTest : IDisposable
     private protected static SlotSet SlotsOf(params string[] keys) =>
         new(keys.Select(key => KeySlot.Of(Encoding.Latin1.GetBytes(key))).Select(slot => new SlotRange(slot, slot)));
 
-    private protected Replayer CreateReplayer(byte[]? match = null) => new(Loop, Archive, Target, new JobProgress()) { Match = match };
+    private protected RestorePointReplayer CreateReplayer(byte[]? match = null) => new(Loop, Archive, Target, new JobProgress()) { Match = match };
 
     private protected async Task AdvanceAsync(params ShardPosition[] shards) => _held = await Loop.RunAsync(async () =>
     {

@@ -127,7 +127,7 @@ public sealed class ReplayerTests : ReplayTest
 
         await AdvanceAsync(Source.At());
 
-        Assert.Contains($"INCR APPEND DECR {EngineTarget.EndOfBatch}", string.Join(' ', Target.Calls));
+        Assert.Contains($"INCR APPEND DECR {EngineRestoreTarget.EndOfBatch}", string.Join(' ', Target.Calls));
     }
 
     [Fact]

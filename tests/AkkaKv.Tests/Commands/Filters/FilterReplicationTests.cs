@@ -100,7 +100,7 @@ public sealed class FilterReplicationTests : IDisposable
         OutputBuffer file = new();
         using (var snapshot = _master.Store.TryBeginSnapshot(false)!)
         {
-            StoreDump dump = new(snapshot, file, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 0, Replication: null));
+            StoreRdbWriter dump = new(snapshot, file, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 0, Replication: null));
             _master.Line(change);
             Assert.True(dump.Continue(int.MaxValue));
         }

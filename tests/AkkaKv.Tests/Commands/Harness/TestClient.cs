@@ -13,7 +13,7 @@ internal sealed class TestClient : ISessionHost
     private readonly RequestParser _parser = new();
     private readonly RequestBatch _batch = new();
     private long _requestBytes;
-    private ConnectionBuffers _buffers = new(10, 20, 30);
+    private ConnectionBufferSizes _buffers = new(10, 20, 30);
     private bool _hasLeft;
 
     public TestClient(TestNode node, string address)
@@ -38,7 +38,7 @@ internal sealed class TestClient : ISessionHost
 
     public bool HasMoreInput { get; set; }
 
-    public ConnectionBuffers Buffers
+    public ConnectionBufferSizes Buffers
     {
         get => _hasLeft ? default : _buffers;
         set => _buffers = value;

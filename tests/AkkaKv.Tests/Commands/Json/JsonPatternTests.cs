@@ -11,7 +11,7 @@ public sealed class JsonPatternTests
     private static readonly string[] Anchors = [@"\A", @"\z", "^", "(?m:^)", "(?m:$)", @"\b", @"\B"];
     private static readonly string[] Quantifiers = ["", "", "", "*", "+", "?", "*?", "{2}", "{0}", "{0,2}", "{1,3}", "{2,}"];
 
-    private readonly PathBudget _budget = new();
+    private readonly JsonPathStepBudget _budget = new();
 
     [Theory]
     [InlineData("", "", true)]

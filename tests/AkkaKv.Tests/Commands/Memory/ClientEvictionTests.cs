@@ -91,7 +91,7 @@ public sealed class ClientEvictionTests : IDisposable
     private TestClient Taking(int megabytes)
     {
         TestClient client = _node.Connect();
-        client.Buffers = new ConnectionBuffers(megabytes * Megabyte, 0, 0);
+        client.Buffers = new ConnectionBufferSizes(megabytes * Megabyte, 0, 0);
         return client;
     }
 }

@@ -51,13 +51,13 @@ public sealed class CountedMemoryTests : IDisposable
     public void Replies_that_clients_leave_unread_cost_keys_until_they_hang_up_and_not_after_it()
     {
         TestClient[] slow = [.. Enumerable.Range(0, 20).Select(_ => _node.Connect())];
-        Array.ForEach(slow, client => client.Buffers = new ConnectionBuffers(0, 0, Megabyte / 5));
+        Array.ForEach(slow, client => client.Buffers = new ConnectionBufferSizes(0, 0, Megabyte / 5));
         Array.ForEach(slow, client => client.Leave());
         _node.Line("SET more 1");
         Assert.Equal(KeyCount + 1, Keys);
 
         TestClient reader = _node.Connect();
-        reader.Buffers = new ConnectionBuffers(0, 0, 8 * Megabyte);
+        reader.Buffers = new ConnectionBufferSizes(0, 0, 8 * Megabyte);
         _node.Line("SET more 1");
         Assert.InRange(Keys, 20, KeyCount - 10);
     }
@@ -75,7 +75,7 @@ public sealed class CountedMemoryTests : IDisposable
     public void The_buffers_of_a_replicas_connection_cost_no_key()
     {
         TestClient replica = _node.Connect();
-        replica.Buffers = new ConnectionBuffers(0, 0, 50 * Megabyte);
+        replica.Buffers = new ConnectionBufferSizes(0, 0, 50 * Megabyte);
         replica.Session.Kind = SessionKind.Replica;
         _node.Line("SET more 1");
         Assert.Equal(KeyCount + 1, Keys);

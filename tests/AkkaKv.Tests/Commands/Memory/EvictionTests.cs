@@ -428,7 +428,7 @@ public sealed class EvictionTests : IDisposable
         Fill(200);
         LimitTo("allkeys-lru", 1000);
         TestClient slow = _node.Connect();
-        slow.Buffers = new ConnectionBuffers(0, 0, 50 * ValueLength);
+        slow.Buffers = new ConnectionBufferSizes(0, 0, 50 * ValueLength);
         _node.Line("PING");
         Assert.InRange(_node.Store[0].Count, 100, 160);
     }

@@ -43,7 +43,7 @@ public sealed class QuerySchedulerTests : IDisposable
     [Fact]
     public void An_index_is_built_without_any_query()
     {
-        CatalogEntry entry = _node.Engine.Indexes.Find("i")!;
+        SearchIndexCatalogEntry entry = _node.Engine.Indexes.Find("i")!;
         Work(() => entry.BuiltShare > 0.5);
         Assert.False(entry.IsBuilt);
         Work(() => entry.IsBuilt);

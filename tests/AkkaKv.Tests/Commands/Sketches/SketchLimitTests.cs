@@ -75,7 +75,7 @@ public sealed class SketchLimitTests : IDisposable
         string before = DataDigest.Of(_node.Store);
         var file = new OutputBuffer();
         using var snapshot = _node.Store.TryBeginSnapshot()!;
-        var dump = new StoreDump(snapshot, file, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, Replication: null));
+        var dump = new StoreRdbWriter(snapshot, file, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, Replication: null));
         _node.Run(request);
         Assert.True(dump.Continue(1 << 20));
 

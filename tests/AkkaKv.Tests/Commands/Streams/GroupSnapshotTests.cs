@@ -122,13 +122,13 @@ public sealed class GroupSnapshotTests
         private readonly byte[][] _expected;
         private readonly OutputBuffer _output = new();
         private readonly StoreSnapshot _snapshot;
-        private readonly StoreDump _dump;
+        private readonly StoreRdbWriter _dump;
 
         public SnapshotInProgress(Store store, bool inParts = true)
         {
             _expected = inParts ? new SnapshotInProgress(store, inParts: false).Complete() : [];
             _snapshot = store.TryBeginSnapshot(inParts)!;
-            _dump = new StoreDump(_snapshot, _output, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, Replication: null));
+            _dump = new StoreRdbWriter(_snapshot, _output, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, Replication: null));
         }
 
         /// <summary>

@@ -21,7 +21,7 @@ public sealed class LongSearchTests : IDisposable
 
     public LongSearchTests()
     {
-        _node.Store[0].CreateVectorSet("k"u8, new VectorSetShape(Dimensions, Quantization.None, M: 4));
+        _node.Store[0].CreateVectorSet("k"u8, new VectorSetParameters(Dimensions, Quantization.None, M: 4));
         for (int number = 0; number < Elements; number++)
         {
             Add($"e{number}", $"{{\"n\":{number}}}");

@@ -71,7 +71,7 @@ public sealed class JsonEditorTests : IDisposable
             var digest = DataDigest.Of(_store);
             var file = new OutputBuffer();
             using var snapshot = _store.TryBeginSnapshot(false)!;
-            var dump = new StoreDump(snapshot, file, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, Replication: null));
+            var dump = new StoreRdbWriter(snapshot, file, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, Replication: null));
             do
             {
                 Edit(random);

@@ -27,7 +27,7 @@ internal sealed unsafe class ModelledTree : IDisposable
 
     public NativeHeap Heap => _heap;
 
-    private CountedTree Tree => new(_root, _heap);
+    private OrderStatisticTree Tree => new(_root, _heap);
 
     public void Add(double score, byte[] member)
     {

@@ -12,9 +12,9 @@ internal sealed class ExpectedSnapshot : IDisposable
     private readonly Store _store;
     private readonly StoreSnapshot _snapshot;
     private readonly Dictionary<(int Database, string Key), string> _expected = [];
-    private PlainValue? _part;
+    private ExpectedKeyValue? _part;
 
-    public ExpectedSnapshot(Store store, Dictionary<string, PlainValue>[] models, bool inParts)
+    public ExpectedSnapshot(Store store, Dictionary<string, ExpectedKeyValue>[] models, bool inParts)
     {
         _store = store;
         _snapshot = store.TryBeginSnapshot(inParts) ?? throw new InvalidOperationException("There are too many snapshots.");
@@ -52,7 +52,7 @@ internal sealed class ExpectedSnapshot : IDisposable
 
     public void Dispose() => _snapshot.Dispose();
 
-    private void See(int database, string key, PlainValue value)
+    private void See(int database, string key, ExpectedKeyValue value)
     {
         Assert.True(_expected.Remove((database, key), out var expected), $"{key} was not there, or is shown twice.");
         Assert.Equal(expected, value.Describe());
@@ -64,7 +64,7 @@ internal sealed class ExpectedSnapshot : IDisposable
         {
             case SnapshotPartKind.Start:
                 Assert.Null(_part);
-                _part = new PlainValue(part.Key.Type) { ExpireAtMs = part.Key.ExpireAtMs };
+                _part = new ExpectedKeyValue(part.Key.Type) { ExpireAtMs = part.Key.ExpireAtMs };
                 break;
             case SnapshotPartKind.End:
                 See(database, Text(part.Key.Key), _part!);
@@ -94,7 +94,7 @@ internal sealed class ExpectedSnapshot : IDisposable
         if (_part!.Type != DataType.List)
         {
             var element = part.Element;
-            var value = _part.Type == DataType.ZSet ? PlainValue.ScoreText(BitConverter.ToDouble(element.StringValue)) : Text(element.StringValue);
+            var value = _part.Type == DataType.ZSet ? ExpectedKeyValue.ScoreText(BitConverter.ToDouble(element.StringValue)) : Text(element.StringValue);
             _part.Elements.Add(Text(element.Key), value);
         }
     }

@@ -13,9 +13,9 @@ namespace AkkaKv.Tests.Keyspace.Stress;
 internal static class StoredValues
 {
     /// <summary>The value of an entry, of the database or of a snapshot.</summary>
-    public static PlainValue Read(Database database, Entry entry)
+    public static ExpectedKeyValue Read(Database database, Entry entry)
     {
-        var value = new PlainValue(entry.Type) { ExpireAtMs = entry.ExpireAtMs };
+        var value = new ExpectedKeyValue(entry.Type) { ExpireAtMs = entry.ExpireAtMs };
         switch (entry.Type)
         {
             case DataType.String:
@@ -45,7 +45,7 @@ internal static class StoredValues
             case DataType.ZSet:
                 foreach (var place in database.ReadSortedSet(entry))
                 {
-                    value.Elements.Add(TextOf(place.Member), PlainValue.ScoreText(place.Score));
+                    value.Elements.Add(TextOf(place.Member), ExpectedKeyValue.ScoreText(place.Score));
                 }
 
                 break;

@@ -21,7 +21,7 @@ internal sealed class StressRun : IDisposable
     private readonly ValueChanges _changes;
     private readonly LimitedMemory _memory = new();
     private readonly Store _store;
-    private readonly Dictionary<string, PlainValue>[] _models = [[], [], []];
+    private readonly Dictionary<string, ExpectedKeyValue>[] _models = [[], [], []];
     private readonly List<ExpectedSnapshot> _snapshots = [];
     private readonly List<DetachedMemory> _detached = [];
     private readonly int _keyCount;
@@ -73,7 +73,7 @@ internal sealed class StressRun : IDisposable
                 var text = _changes.RandomText();
                 var expireAtMs = RandomExpiry();
                 database.SetString(key, System.Text.Encoding.Latin1.GetBytes(text), expireAtMs);
-                model[name] = new PlainValue(DataType.String) { Content = text, ExpireAtMs = expireAtMs };
+                model[name] = new ExpectedKeyValue(DataType.String) { Content = text, ExpireAtMs = expireAtMs };
                 break;
             case < 60:
                 Remove(database, model, name);
@@ -137,7 +137,7 @@ internal sealed class StressRun : IDisposable
         }
     }
 
-    private void Change(Database database, Dictionary<string, PlainValue> model, string name)
+    private void Change(Database database, Dictionary<string, ExpectedKeyValue> model, string name)
     {
         model.TryGetValue(name, out var plain);
         var type = plain?.Type ?? Types[_random.Next(Types.Length)];
@@ -161,7 +161,7 @@ internal sealed class StressRun : IDisposable
         }
     }
 
-    private void Remove(Database database, Dictionary<string, PlainValue> model, string name)
+    private void Remove(Database database, Dictionary<string, ExpectedKeyValue> model, string name)
     {
         DetachedMemory? remains = null;
         Assert.Equal(model.Remove(name), _random.Next(2) == 0 ? database.Remove(Of(name)) : database.Unlink(Of(name), out remains));
@@ -171,7 +171,7 @@ internal sealed class StressRun : IDisposable
         }
     }
 
-    private static void Rename(Database database, Dictionary<string, PlainValue> model, string from, string to)
+    private static void Rename(Database database, Dictionary<string, ExpectedKeyValue> model, string from, string to)
     {
         Assert.Equal(model.ContainsKey(from), database.Rename(Of(from), Of(to)));
         if (model.Remove(from, out var value))
@@ -200,12 +200,12 @@ internal sealed class StressRun : IDisposable
         }
     }
 
-    private void Expire(Database database, Dictionary<string, PlainValue> model)
+    private void Expire(Database database, Dictionary<string, ExpectedKeyValue> model)
     {
         _nowMs += _random.Next(100);
         var state = (database, model, nowMs: _nowMs);
         database.ExpireSome(
-            _nowMs, _random.Next(1, 10), ref state, static (ref (Database Database, Dictionary<string, PlainValue> Model, long NowMs) it, Entry entry) =>
+            _nowMs, _random.Next(1, 10), ref state, static (ref (Database Database, Dictionary<string, ExpectedKeyValue> Model, long NowMs) it, Entry entry) =>
         {
             Assert.True(it.Model.Remove(Text(entry.Key), out var value));
             Assert.True(value.ExpireAtMs < it.NowMs);
@@ -244,7 +244,7 @@ internal sealed class StressRun : IDisposable
         }
     }
 
-    private static void CheckOne(Database database, Dictionary<string, PlainValue> model, string name)
+    private static void CheckOne(Database database, Dictionary<string, ExpectedKeyValue> model, string name)
     {
         var entry = database.Find(Of(name));
         Assert.Equal(model.TryGetValue(name, out var plain), entry.Exists);

@@ -13,9 +13,9 @@ internal sealed class ValueChanges(Random random)
     private const int LongBurst = 2500;
 
     /// <summary>Makes a few changes to the value at a key, or many; creates it if it is missing.</summary>
-    public PlainValue Change(Database database, byte[] key, PlainValue? plain, DataType type)
+    public ExpectedKeyValue Change(Database database, byte[] key, ExpectedKeyValue? plain, DataType type)
     {
-        plain ??= new PlainValue(type);
+        plain ??= new ExpectedKeyValue(type);
         var count = random.Next(60) == 0 ? random.Next(LongBurst) : random.Next(1, 6);
         for (var i = 0; i < count; i++)
         {
@@ -59,7 +59,7 @@ internal sealed class ValueChanges(Random random)
         _ => new string('L', random.Next(12_000)),
     };
 
-    private void ChangeString(Database database, byte[] key, PlainValue plain)
+    private void ChangeString(Database database, byte[] key, ExpectedKeyValue plain)
     {
         var length = random.Next(random.Next(10) == 0 ? 20_000 : 200);
         var value = database.ResizeString(key, length);
@@ -72,7 +72,7 @@ internal sealed class ValueChanges(Random random)
         }
     }
 
-    private void ChangeList(ListEditor list, PlainValue plain)
+    private void ChangeList(ListEditor list, ExpectedKeyValue plain)
     {
         var text = RandomText();
         var index = random.Next(Math.Max(plain.Items.Count, 1));
@@ -112,7 +112,7 @@ internal sealed class ValueChanges(Random random)
         }
     }
 
-    private void ChangeHash(HashEditor hash, PlainValue plain)
+    private void ChangeHash(HashEditor hash, ExpectedKeyValue plain)
     {
         var field = RandomText();
         if (plain.Elements.Count == 0 || random.Next(3) > 0)
@@ -128,7 +128,7 @@ internal sealed class ValueChanges(Random random)
         }
     }
 
-    private void ChangeSet(SetEditor set, PlainValue plain)
+    private void ChangeSet(SetEditor set, ExpectedKeyValue plain)
     {
         var member = random.Next(4) == 0 ? RandomText() : random.Next(1200).ToString();
         if (plain.Elements.Count == 0 || random.Next(3) > 0)
@@ -143,14 +143,14 @@ internal sealed class ValueChanges(Random random)
         }
     }
 
-    private void ChangeSortedSet(SortedSetEditor set, PlainValue plain)
+    private void ChangeSortedSet(SortedSetEditor set, ExpectedKeyValue plain)
     {
         var member = RandomText();
         if (plain.Elements.Count == 0 || random.Next(3) > 0)
         {
             var score = random.Next(3) == 0 ? random.NextDouble() * 1000 : random.Next(50);
             set.Set(Bytes(member), score);
-            plain.Elements[member] = PlainValue.ScoreText(score);
+            plain.Elements[member] = ExpectedKeyValue.ScoreText(score);
         }
         else
         {
@@ -159,7 +159,7 @@ internal sealed class ValueChanges(Random random)
         }
     }
 
-    private void ChangeStream(StreamEditor stream, PlainValue plain)
+    private void ChangeStream(StreamEditor stream, ExpectedKeyValue plain)
     {
         var last = stream.View.LastId;
         if (random.Next(4) > 0)

@@ -13,7 +13,7 @@ public sealed class DistanceTests
     {
         foreach (var dimensions in (int[])[1, 7, 8, 15, 16, 31, 32, 33, 64, 65, 200, 1539])
         {
-            using var set = new SampleVectorSet(new VectorSetShape(dimensions, quantization, M: 4));
+            using var set = new SampleVectorSet(new VectorSetParameters(dimensions, quantization, M: 4));
             var (left, right) = (set.NextVector(), set.NextVector());
             set.Editor.Add("left"u8, left, ef: 1);
             if (quantization == Quantization.Binary)
@@ -34,7 +34,7 @@ public sealed class DistanceTests
     [InlineData(Quantization.Q8)]
     public void Vectors_that_are_zero_or_not_finite_do_not_disturb_the_others(Quantization quantization)
     {
-        using var set = new SampleVectorSet(new VectorSetShape(4, quantization, M: 4));
+        using var set = new SampleVectorSet(new VectorSetParameters(4, quantization, M: 4));
         float[] odd = [0, float.NaN, float.PositiveInfinity, float.MaxValue, float.Epsilon];
         for (var number = 0; number < 100; number++)
         {

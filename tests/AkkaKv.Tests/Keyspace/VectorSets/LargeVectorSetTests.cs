@@ -13,7 +13,7 @@ namespace AkkaKv.Tests.Keyspace.VectorSets;
 /// <summary>Tests vector sets so large that they move to another shard one element at a time.</summary>
 public sealed class LargeVectorSetTests
 {
-    private static readonly VectorSetShape Shape = new(6, Quantization.Q8, M: 4, ProjectedFrom: 9);
+    private static readonly VectorSetParameters Shape = new(6, Quantization.Q8, M: 4, ProjectedFrom: 9);
 
     [Fact]
     public unsafe void A_set_too_large_for_RESTORE_moves_with_its_bits_links_and_expiry()
@@ -34,7 +34,7 @@ public sealed class LargeVectorSetTests
         using var target = NodeOf("b", First, Begun);
         var connection = target.StartImport();
         using var snapshot = source.Store.TryBeginSnapshot()!;
-        var dump = new SlotDump(snapshot, _ => true, source.NowMs, SystemClock.Instance, SystemWorkers.Instance);
+        var dump = new SnapshotCommandDump(snapshot, _ => true, source.NowMs, SystemClock.Instance, SystemWorkers.Instance);
         while (!dump.IsComplete)
         {
             target.Send(connection, dump.WritePiece());

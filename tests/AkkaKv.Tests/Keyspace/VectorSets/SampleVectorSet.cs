@@ -12,7 +12,7 @@ internal sealed class SampleVectorSet : IDisposable
 {
     private readonly float[][] _centres;
 
-    public SampleVectorSet(VectorSetShape shape, bool guarded = false, MemorySource? source = null)
+    public SampleVectorSet(VectorSetParameters shape, bool guarded = false, MemorySource? source = null)
     {
         Store = new Store(1, hashSeed: 0x5EED, guarded, source);
         Database.CreateVectorSet("set"u8, shape);

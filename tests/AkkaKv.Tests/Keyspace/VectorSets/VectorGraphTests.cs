@@ -8,7 +8,7 @@ namespace AkkaKv.Tests.Keyspace.VectorSets;
 
 public sealed class VectorGraphTests
 {
-    private static readonly VectorSetShape Shape = new(32, Quantization.Q8, M: 8);
+    private static readonly VectorSetParameters Shape = new(32, Quantization.Q8, M: 8);
 
     [Theory]
     [InlineData(Quantization.None)]
@@ -81,7 +81,7 @@ public sealed class VectorGraphTests
     [Fact]
     public void Random_changes_keep_the_set_equal_to_a_model_and_leak_nothing()
     {
-        using var set = new SampleVectorSet(new VectorSetShape(5, Quantization.None, M: 4), guarded: true);
+        using var set = new SampleVectorSet(new VectorSetParameters(5, Quantization.None, M: 4), guarded: true);
         var model = new SortedDictionary<string, string>(StringComparer.Ordinal);
         var overhead = set.Database.UsedMemory - set.Entry.MemoryUsage;
         for (var step = 0; step < 6000; step++)
@@ -131,7 +131,7 @@ public sealed class VectorGraphTests
     public void A_set_is_intact_after_memory_has_run_out()
     {
         var memory = new LimitedMemory();
-        using var set = new SampleVectorSet(new VectorSetShape(2, Quantization.None, M: 4), source: memory);
+        using var set = new SampleVectorSet(new VectorSetParameters(2, Quantization.None, M: 4), source: memory);
         memory.Limit = memory.Taken;
         var added = 0;
         var attributes = new byte[3000];

@@ -50,7 +50,7 @@ public sealed class VectorSetFileFormTests
     [InlineData(Quantization.Q8, true, 0.7994266450405121)]
     public void A_payload_of_Redis_has_the_same_bits_and_scores_and_keeps_its_links(Quantization quantization, bool isReduced, double bestScore)
     {
-        using var set = new SampleVectorSet(new VectorSetShape(isReduced ? 3 : 5, quantization, M: 4, isReduced ? 5 : 0));
+        using var set = new SampleVectorSet(new VectorSetParameters(isReduced ? 3 : 5, quantization, M: 4, isReduced ? 5 : 0));
         for (var number = 0; number < 7; number++)
         {
             set.Editor.Add(Name(number), Given([number, 1.5f, -(number * number % 5), 3 - number, 0.25f]), ef: 200,
@@ -77,7 +77,7 @@ public sealed class VectorSetFileFormTests
     [Fact]
     public void A_restored_set_follows_the_original_link_for_link()
     {
-        using var set = new SampleVectorSet(new VectorSetShape(8, Quantization.Q8, M: 4), guarded: true);
+        using var set = new SampleVectorSet(new VectorSetParameters(8, Quantization.Q8, M: 4), guarded: true);
         set.Fill(300);
         for (var number = 0; number < 300; number += 3)
         {

@@ -14,20 +14,20 @@ public sealed class AofCommandScannerTests
         var bytes = Encoding.Latin1.GetBytes(Set);
         for (var end = 0; end < bytes.Length; end++)
         {
-            Assert.Equal(AofItem.Incomplete, AofCommandScanner.Scan(bytes.AsSpan(0, end), out var needed));
+            Assert.Equal(AofItemKind.Incomplete, AofCommandScanner.Scan(bytes.AsSpan(0, end), out var needed));
             Assert.InRange(needed, end + 1, bytes.Length);
         }
 
-        Assert.Equal(AofItem.Command, AofCommandScanner.Scan(Encoding.Latin1.GetBytes(Set + Set), out var length));
+        Assert.Equal(AofItemKind.Command, AofCommandScanner.Scan(Encoding.Latin1.GetBytes(Set + Set), out var length));
         Assert.Equal(bytes.Length, length);
     }
 
     [Fact]
     public void Annotations_are_lines()
     {
-        Assert.Equal(AofItem.Annotation, AofCommandScanner.Scan("#TS:1700000000\r\n*1\r\n"u8, out var length));
+        Assert.Equal(AofItemKind.Annotation, AofCommandScanner.Scan("#TS:1700000000\r\n*1\r\n"u8, out var length));
         Assert.Equal(16, length);
-        Assert.Equal(AofItem.Incomplete, AofCommandScanner.Scan("#TS:17"u8, out _));
+        Assert.Equal(AofItemKind.Incomplete, AofCommandScanner.Scan("#TS:17"u8, out _));
     }
 
     [Theory]

@@ -16,13 +16,13 @@ public sealed class AofFeedTests
     [InlineData(true)]
     public void A_node_that_ends_acknowledges_a_waiting_write_only_if_it_is_fsynced(bool isFsynced)
     {
-        var machine = new SteppedMachine();
+        var machine = new ManualClockAndWorkers();
         var host = new ReplayHost(machine);
         using var store = new Store(databaseCount: 1, hashSeed: 1);
         using var engine = new CommandEngine(store, new ServerSettings(), host, host, host, randomSeed: 1);
         var node = new QuietNode(engine);
         var commits = new CommitGate(machine, quorum: null);
-        var feed = new AofTurnCoordinator(new SavingContext(node, machine.Machine, node, node), FsyncPolicy.Always, hasTimestamps: false, commits, () => { });
+        var feed = new AofCommitCoordinator(new SavingContext(node, machine.Machine, node, node), FsyncPolicy.Always, hasTimestamps: false, commits, () => { });
         feed.Open(new FailingFile());
         commits.Use(feed.Stream);
         feed.Stream!.Append("set"u8, 0);

@@ -9,7 +9,7 @@ public sealed class CommitGateTests
     private const string Writer = "aof-writer";
     private const string Fsync = "aof-fsync";
 
-    private readonly SteppedMachine _machine = new();
+    private readonly ManualClockAndWorkers _machine = new();
     private readonly FailingFile _file = new();
     private readonly FakeReplyQuorum _quorum = new();
     private readonly List<string> _events = [];

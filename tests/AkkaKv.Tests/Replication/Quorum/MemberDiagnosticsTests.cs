@@ -24,7 +24,7 @@ public sealed class MemberDiagnosticsTests
     [Fact]
     public void Accepting_a_loss_is_not_advised_when_members_are_only_absent()
     {
-        _self.Restore(3, JournalledNode.Members, isWhole: true);
+        _self.Restore(3, QuorumJournalFixture.Members, isWhole: true);
         Assert.Equal("serves nothing: 1 of 3 data nodes are connected, and 2 are needed. Start the others", Explain(0));
         _roll.RecordRequest(Statement("b:1", 100, isWhole: true), 0);
         Assert.Null(Explain(0));
@@ -46,5 +46,5 @@ public sealed class MemberDiagnosticsTests
 
     private static QuorumMemberHello Statement(string name, long offset, bool isWhole) => new(name, new DataPosition(3, offset), isWhole, "token");
 
-    private string? Explain(long nowMs) => _roll.Explain(_self, JournalledNode.Members, hasPast: true, "ACCEPT", nowMs);
+    private string? Explain(long nowMs) => _roll.Explain(_self, QuorumJournalFixture.Members, hasPast: true, "ACCEPT", nowMs);
 }

@@ -51,12 +51,12 @@ public sealed class MemberStateJournalTests : IDisposable
     {
         var node = Member(DurabilityLevel.System);
         var files = node.AppendOnlyFile;
-        node.Mark(3, [.. JournalledNode.Members, "d:1"]);
+        node.Mark(3, [.. QuorumJournalFixture.Members, "d:1"]);
         node.Mark(4, "a:1", "b:1", "d:1");
 
         var standing = Start().Load(files).Standing;
         Assert.Equal((3, true), (standing.Epoch, standing.IsWhole));
-        Assert.Equal(JournalledNode.Members, standing.Members);
+        Assert.Equal(QuorumJournalFixture.Members, standing.Members);
     }
 
     [Fact]
@@ -217,9 +217,9 @@ public sealed class MemberStateJournalTests : IDisposable
 
     [Theory]
     [InlineData("5000", 5000, Rebooted, true)]
-    [InlineData("null", 4000, JournalledNode.Boot, true)]
+    [InlineData("null", 4000, QuorumJournalFixture.Boot, true)]
     [InlineData("null", 4000, Rebooted, false)]
-    [InlineData("5000", 4000, JournalledNode.Boot, false)]
+    [InlineData("5000", 4000, QuorumJournalFixture.Boot, false)]
     public void A_file_without_the_optional_fields_is_understood(string endedAt, long offset, string boot, bool isWhole)
     {
         var history = new string('f', 40);
@@ -241,10 +241,10 @@ public sealed class MemberStateJournalTests : IDisposable
         Assert.False(Start().Load(files).Standing.IsWhole);
     }
 
-    private JournalledNode Start(string boot = JournalledNode.Boot) => new(_directory.FullName, boot);
+    private QuorumJournalFixture Start(string boot = QuorumJournalFixture.Boot) => new(_directory.FullName, boot);
 
     /// <summary>Creates a node that is a quorum member in epoch 3 and has confirmed some writes.</summary>
-    private JournalledNode Member(DurabilityLevel by)
+    private QuorumJournalFixture Member(DurabilityLevel by)
     {
         var node = Start().Load(default);
         node.Mark(3);

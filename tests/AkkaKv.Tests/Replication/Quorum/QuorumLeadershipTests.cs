@@ -108,7 +108,7 @@ public class QuorumLeadershipTests
         leadership.Acknowledge(8, 160);
         leadership.Count(160);
         Assert.Equal(-1, leadership.CommittedOffset);
-        QuorumMark mark = leadership.NextMark()!;
+        QuorumEpochMarker mark = leadership.NextMark()!;
         Assert.Equal(forgetful.Member!.Token, mark.Readmitted);
         leadership.Marked(mark, 200);
         leadership.Acknowledge(8, 199);
@@ -137,7 +137,7 @@ public class QuorumLeadershipTests
         Assert.Null(leadership.NextMark());
         leadership.Attach(2, d);
         leadership.Acknowledge(2, 150);
-        QuorumMark added = leadership.NextMark()!;
+        QuorumEpochMarker added = leadership.NextMark()!;
         Assert.Equal(["a:1", "b:1", "c:1", "d:1"], added.Members);
         leadership.Marked(added, 200);
         Assert.Null(leadership.NextMark());
@@ -150,15 +150,15 @@ public class QuorumLeadershipTests
     [Fact]
     public void A_mark_comes_back_as_it_was_written()
     {
-        var mark = new QuorumMark(7, Members, "token");
+        var mark = new QuorumEpochMarker(7, Members, "token");
         var batch = new RequestBatch();
         byte[] bytes = mark.Encode();
         Assert.Equal(ParseStatus.Ok, new RequestParser().Parse(bytes, 0, bytes.Length, batch, out _));
-        QuorumMark read = QuorumMark.TryRead(batch[0])!;
+        QuorumEpochMarker read = QuorumEpochMarker.TryRead(batch[0])!;
         Assert.Equal((mark.Epoch, mark.Readmitted), (read.Epoch, read.Readmitted));
         Assert.Equal(mark.Members, read.Members);
-        Assert.Null(QuorumMark.TryRead("psync2"u8));
-        Assert.Null(QuorumMark.TryRead("quorum:x::a:1"u8));
+        Assert.Null(QuorumEpochMarker.TryRead("psync2"u8));
+        Assert.Null(QuorumEpochMarker.TryRead("quorum:x::a:1"u8));
     }
 
     [Fact]
@@ -167,9 +167,9 @@ public class QuorumLeadershipTests
         var standing = new QuorumMemberState("a:1");
         standing.Restore(2, Members, isWhole: false);
         standing.Introduce("now", 10);
-        standing.ApplyMark(new QuorumMark(3, Members, "before"));
+        standing.ApplyMark(new QuorumEpochMarker(3, Members, "before"));
         Assert.False(standing.IsWhole);
-        standing.ApplyMark(new QuorumMark(3, Members, "now"));
+        standing.ApplyMark(new QuorumEpochMarker(3, Members, "now"));
         Assert.True(standing.IsWhole);
         standing.DataReplaced(masterEpoch: 4, Members);
         Assert.True(standing.IsWhole);
@@ -184,7 +184,7 @@ public class QuorumLeadershipTests
         standing.Restore(2, Members, isWhole: true);
         standing.BecomeMaster(100);
         Assert.Equal(new DataPosition(2, 100), standing.At(137));
-        standing.Lead(new QuorumMark(3, Members));
+        standing.Lead(new QuorumEpochMarker(3, Members));
         Assert.Equal(new DataPosition(3, 150), standing.At(150));
         Assert.True(new DataPosition(3, 1) > new DataPosition(2, 1_000));
     }

@@ -25,7 +25,7 @@ internal sealed class MasterLink : ISessionHost
 
     public bool OwesReplies => !_session.Output.IsEmpty;
 
-    public ConnectionBuffers Buffers => default;
+    public ConnectionBufferSizes Buffers => default;
 
     public void OutputReady()
     {

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Tests.Router.Harness;
 
 /// <summary>A client of the router. Requests are inline commands and replies are <see cref="ShortReply"/>s, both separated by <c>|</c>.</summary>
-internal sealed class RouterClient(RouterWorld world, FakeSocket socket)
+internal sealed class RouterClient(RouterSimulation world, FakeSocket socket)
 {
     public FakeSocket Socket => socket;
 

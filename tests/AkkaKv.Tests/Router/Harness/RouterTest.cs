@@ -7,13 +7,13 @@ public abstract class RouterTest(int shards) : IDisposable
     /// <summary>A time longer than the router lets a request wait for a master.</summary>
     protected const long ParkedTooLongMs = 5_200;
 
-    private RouterWorld? _world;
+    private RouterSimulation? _world;
     private RouterClient? _client;
 
     /// <summary>The router with its masters. A test may set its own before it first reads this property.</summary>
-    private protected RouterWorld World
+    private protected RouterSimulation World
     {
-        get => _world ??= new RouterWorld(shards);
+        get => _world ??= new RouterSimulation(shards);
         set => _world = value;
     }
 

@@ -14,7 +14,7 @@ internal sealed class TestMaster : IDisposable
     public TestMaster(string shard, int number, bool hasSlots, bool trustsRouter)
     {
         (Shard, Epoch, Address) = (shard, number, new ShardNode("10.0.0.1", 7000 + number));
-        Node = new TestNode(new ServerSettings { ClusterSecret = new(trustsRouter ? RouterWorld.Secret : "") });
+        Node = new TestNode(new ServerSettings { ClusterSecret = new(trustsRouter ? RouterSimulation.Secret : "") });
         Node.Server.Facts = Node.Server.Facts with { RunId = $"run-{number}" };
         Node.Engine.Cluster = hasSlots ? new ClusterState(shard, Address) : null;
     }

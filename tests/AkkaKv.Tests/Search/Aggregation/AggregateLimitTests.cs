@@ -9,7 +9,7 @@ public sealed class AggregateLimitTests(AggregateLimitTests.ManyDocuments many) 
 {
     private const int Documents = 5000;
 
-    private readonly AggregatedIndex _index = many.Index;
+    private readonly AggregationFixture _index = many.Index;
 
     [Fact]
     public void Without_a_limit_SORTBY_gives_ten_rows() => Assert.Equal(11, _index.Answer("* SORTBY 1 @n").Items.Count);
@@ -94,7 +94,7 @@ public sealed class AggregateLimitTests(AggregateLimitTests.ManyDocuments many) 
             }
         }
 
-        internal AggregatedIndex Index { get; } = new("SCHEMA n NUMERIC");
+        internal AggregationFixture Index { get; } = new("SCHEMA n NUMERIC");
 
         public void Dispose() => Index.Dispose();
     }

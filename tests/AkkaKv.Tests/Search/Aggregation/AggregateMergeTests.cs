@@ -14,8 +14,8 @@ public sealed class AggregateMergeTests : IDisposable
     private const string AllReducers = "* LOAD 1 words APPLY split(@words) AS w GROUPBY 2 @t @w REDUCE STDDEV 1 @a REDUCE TOLIST 1 @b "
         + "REDUCE QUANTILE 2 @a 0.5 REDUCE FIRST_VALUE 3 @w BY @b REDUCE RANDOM_SAMPLE 2 @w 2 REDUCE COUNT_DISTINCTISH 1 @a";
 
-    private readonly AggregatedIndex _whole = new(Schema);
-    private readonly AggregatedIndex[] _shards = [new(Schema), new(Schema), new(Schema)];
+    private readonly AggregationFixture _whole = new(Schema);
+    private readonly AggregationFixture[] _shards = [new(Schema), new(Schema), new(Schema)];
 
     public void Dispose() => Array.ForEach([_whole, .. _shards], index => index.Dispose());
 
@@ -35,7 +35,7 @@ public sealed class AggregateMergeTests : IDisposable
 
             (RespValue expected, RespValue merged) = (_whole.Answer(line), _shards[0].Merge(line, parts));
 
-            Assert.True(AreClose(expected, merged), $"{line}\n{AggregatedIndex.Show(expected)}\n{AggregatedIndex.Show(merged)}");
+            Assert.True(AreClose(expected, merged), $"{line}\n{AggregationFixture.Show(expected)}\n{AggregationFixture.Show(merged)}");
         }
     }
 
@@ -51,7 +51,7 @@ public sealed class AggregateMergeTests : IDisposable
                 $"t={group.Key} n={group.Count()} sum={group.Sum()} median={group.ElementAt((group.Count() - 1) / 2)} "
                     + $"all=[{string.Join(' ', group.Distinct())}]");
 
-        Assert.Equal("4: " + string.Join("; ", expected), AggregatedIndex.Show(_whole.Merge(Line, _shards.Select(shard => shard.PartOf(Line)))));
+        Assert.Equal("4: " + string.Join("; ", expected), AggregationFixture.Show(_whole.Merge(Line, _shards.Select(shard => shard.PartOf(Line)))));
     }
 
     [Theory]
@@ -82,10 +82,10 @@ public sealed class AggregateMergeTests : IDisposable
         int errors = 0;
         for (int round = 0; round < 200; round++)
         {
-            byte[] records = part[ShardRecordWriter.HeaderBytes..^ShardRecordWriter.HeaderBytes];
+            byte[] records = part[PartialAggregateWriter.HeaderBytes..^PartialAggregateWriter.HeaderBytes];
             records[random.Next(records.Length)] = (byte)(random.Next(2) == 0 ? random.Next(6) : random.Next(256));
             var changed = new ArrayBufferWriter<byte>();
-            var writer = new ShardRecordWriter(changed, PipelineRun.ShapeOf(_whole.Parse(line).Pipeline), new StepMeter());
+            var writer = new PartialAggregateWriter(changed, PipelineRun.ShapeOf(_whole.Parse(line).Pipeline), new QueryWorkMeter());
             writer.Record.Append(records);
             writer.End();
 
@@ -111,7 +111,7 @@ public sealed class AggregateMergeTests : IDisposable
             Sometimes($"SORTBY 4 {Any(properties)} {Any("ASC", "DESC")} {Any(properties)} DESC {Sometimes($"MAX {random.Next(40)}")} ")
             + Sometimes(Any("LIMIT 0 0 ", $"LIMIT {random.Next(4)} {random.Next(1, 60)} ", "LIMIT 0 1000 "));
 
-        string request = Any("* ", "`@a:[2 15]` ", $"`{Any("*", "@t:{t0|t1}")}=>[KNN {random.Next(1, 30)} @v $q]` PARAMS 2 q {AggregatedIndex.Vector(9)} ")
+        string request = Any("* ", "`@a:[2 15]` ", $"`{Any("*", "@t:{t0|t1}")}=>[KNN {random.Next(1, 30)} @v $q]` PARAMS 2 q {AggregationFixture.Vector(9)} ")
             + Any("LOAD * ", "LOAD 2 words __key ", "LOAD 2 b words WITHCOUNT ") + "APPLY split(@words) AS w "
             + Sometimes("FILTER @a%3 ") + Sometimes(Sorting("@a", "@b", "@t", "@w")) + Sometimes("FILTER exists(@b) ");
         if (random.Next(3) == 0)
@@ -133,7 +133,7 @@ public sealed class AggregateMergeTests : IDisposable
         {
             (int a, string t) = (random.Next(20), $"t{random.Next(4)}");
             string b = random.Next(4) == 0 ? "" : FormattableString.Invariant($"b {random.Next(-9, 9) / 10.0}");
-            string line = $"HSET d:{number} a {a} t {t} {b} words w{random.Next(3)},w{random.Next(3)} v {AggregatedIndex.Vector(random.Next(20))}";
+            string line = $"HSET d:{number} a {a} t {t} {b} words w{random.Next(3)},w{random.Next(3)} v {AggregationFixture.Vector(random.Next(20))}";
             _whole.Write(line);
             _shards[random.Next(_shards.Length)].Write(line);
             documents.Add((a, t));

@@ -3,15 +3,15 @@ namespace AkkaKv.Tests.Search.Aggregation;
 /// <summary>The clauses and reducers of FT.AGGREGATE, and its replies.</summary>
 public sealed class AggregateTests : IDisposable
 {
-    private readonly AggregatedIndex _shop = new(
+    private readonly AggregationFixture _shop = new(
         "SCHEMA kind TAG price NUMERIC name TEXT SORTABLE stock AS left NUMERIC v VECTOR FLAT 6 TYPE FLOAT64 DIM 1 DISTANCE_METRIC L2");
 
     public AggregateTests()
     {
-        _shop.Write($"HSET p:10 kind tool price 8 name Saw stock 1 colors red,blue v {AggregatedIndex.Vector(4)}");
-        _shop.Write($"HSET p:1 kind fruit price 1.50 name Pear stock 5 colors green v {AggregatedIndex.Vector(1)}");
-        _shop.Write($"HSET p:2 kind tool price 10 name axe colors red v {AggregatedIndex.Vector(2)}");
-        _shop.Write($"HSET p:3 kind tool price 3 name Nail stock 5 colors blue v {AggregatedIndex.Vector(3)}");
+        _shop.Write($"HSET p:10 kind tool price 8 name Saw stock 1 colors red,blue v {AggregationFixture.Vector(4)}");
+        _shop.Write($"HSET p:1 kind fruit price 1.50 name Pear stock 5 colors green v {AggregationFixture.Vector(1)}");
+        _shop.Write($"HSET p:2 kind tool price 10 name axe colors red v {AggregationFixture.Vector(2)}");
+        _shop.Write($"HSET p:3 kind tool price 3 name Nail stock 5 colors blue v {AggregationFixture.Vector(3)}");
         _shop.Write("HSET p:4 price 2.0 name Gift");
     }
 
@@ -81,13 +81,13 @@ public sealed class AggregateTests : IDisposable
 
     [Fact]
     public void The_nearest_are_chosen_before_the_pipeline_filters_them() => Assert.Equal(
-        "1: d=1 price=8; d=4 price=3", _shop.Ask($"`*=>[KNN 3 @v $q AS d]` FILTER @price<9 PARAMS 2 q {AggregatedIndex.Vector(5)}"));
+        "1: d=1 price=8; d=4 price=3", _shop.Ask($"`*=>[KNN 3 @v $q AS d]` FILTER @price<9 PARAMS 2 q {AggregationFixture.Vector(5)}"));
 
     [Fact]
     public void The_routes_of_RedisVL_are_grouped_by_their_distances() => Assert.Equal("1: kind=tool distance=1", _shop.Ask(
         "`@v:[VECTOR_RANGE 1 $q]=>{$YIELD_DISTANCE_AS: vector_distance}` SCORER TFIDF GROUPBY 1 @kind REDUCE AVG 1 vector_distance AS distance "
         + "SORTBY 2 @distance DESC MAX 2 FILTER `(@kind == 'tool' && @distance < 2) || (@kind == 'fruit' && @distance < 0)` DIALECT 2 "
-        + $"PARAMS 2 q {AggregatedIndex.Vector(1)}"));
+        + $"PARAMS 2 q {AggregationFixture.Vector(1)}"));
 
     [Fact]
     public void In_RESP3_the_reply_is_a_map() => Assert.Equal(
@@ -101,7 +101,7 @@ public sealed class AggregateTests : IDisposable
     [InlineData("* DIALECT 3", "DIALECT 3 is not supported on FT.AGGREGATE of JSON documents")]
     public void JSON_documents_are_read_by_paths(string request, string expected)
     {
-        using var index = new AggregatedIndex("ON JSON SCHEMA $.name AS name TEXT SORTABLE $.a.b AS b NUMERIC SORTABLE");
+        using var index = new AggregationFixture("ON JSON SCHEMA $.name AS name TEXT SORTABLE $.a.b AS b NUMERIC SORTABLE");
         index.Write("""JSON.SET k $ {"name":"Ada","a":{"b":2.5},"on":true,"list":[1,2],"none":null}""");
 
         Assert.Equal(expected, index.Ask(request));

@@ -8,7 +8,7 @@ namespace AkkaKv.Tests.Search.Aggregation;
 /// <summary>WITHCURSOR and FT.CURSOR.</summary>
 public sealed class CursorTableTests : IDisposable
 {
-    private readonly AggregatedIndex _index = new("SCHEMA n NUMERIC");
+    private readonly AggregationFixture _index = new("SCHEMA n NUMERIC");
 
     public CursorTableTests() => Fill(7);
 
@@ -25,7 +25,7 @@ public sealed class CursorTableTests : IDisposable
 
         RespValue[] batches = [first, Read($"{id}"), Read($"{id} COUNT 2"), Read($"{id}"), Read($"{id} count 9")];
 
-        Assert.Equal(["1: n=0", "1: n=1", "1: n=2; n=3", "1: n=4; n=5", "1: n=6"], batches.Select(batch => AggregatedIndex.Show(batch[0])));
+        Assert.Equal(["1: n=0", "1: n=1", "1: n=2; n=3", "1: n=4; n=5", "1: n=6"], batches.Select(batch => AggregationFixture.Show(batch[0])));
         Assert.Equal([id, id, id, id, 0], batches.Select(batch => batch[1].Integer));
         Assert.Equal($"Cursor not found, id: {id}", ErrorOf(() => Read($"{id}")));
         Assert.Equal((0, 0), (Cursors.Count, Cursors.BytesHeld));
@@ -47,8 +47,8 @@ public sealed class CursorTableTests : IDisposable
         long id = Open();
 
         Assert.StartsWith("Cursor not found", ErrorOf(() => Read($"{id}", index, user)));
-        Assert.Equal("Cursor does not exist", ErrorOf(() => Cursors.Delete(AggregatedIndex.ArgumentsOf($"FT.CURSOR DEL i {id}"), index, user)));
-        Cursors.Delete(AggregatedIndex.ArgumentsOf($"FT.CURSOR DEL i {id}"), "i", "ada");
+        Assert.Equal("Cursor does not exist", ErrorOf(() => Cursors.Delete(AggregationFixture.ArgumentsOf($"FT.CURSOR DEL i {id}"), index, user)));
+        Cursors.Delete(AggregationFixture.ArgumentsOf($"FT.CURSOR DEL i {id}"), "i", "ada");
         Assert.Equal(0, Cursors.Count);
     }
 
@@ -97,7 +97,7 @@ public sealed class CursorTableTests : IDisposable
         Assert.Equal(ids, ids.Distinct());
         Assert.All(ids, id => Assert.True(id is > 0 and <= int.MaxValue && id % 16384 == 16383));
 
-        long OpenAtShard() => AggregatedIndex.Run(reply => _index.Parse("* WITHCURSOR COUNT 1").Merge(
+        long OpenAtShard() => AggregationFixture.Run(reply => _index.Parse("* WITHCURSOR COUNT 1").Merge(
             [_index.PartOf("*")], _index.ScopeOf(reply, slot => slot == 16383)))[1].Integer;
     }
 
@@ -121,7 +121,7 @@ public sealed class CursorTableTests : IDisposable
     public void A_read_that_is_given_up_closes_the_cursor_so_that_no_rows_are_skipped()
     {
         Fill(1000);
-        Arguments read = AggregatedIndex.ArgumentsOf($"FT.CURSOR READ i {Open()} COUNT 900");
+        Arguments read = AggregationFixture.ArgumentsOf($"FT.CURSOR READ i {Open()} COUNT 900");
 
         using (IEnumerator<WorkStep> steps = Cursors.Read(read, "i", "ada", _index.ScopeOf().Reply).GetEnumerator())
         {
@@ -147,5 +147,5 @@ public sealed class CursorTableTests : IDisposable
     private long Open(string options = "") => _index.Answer($"* LOAD 1 n WITHCURSOR COUNT 1 {options}")[1].Integer;
 
     private RespValue Read(string words, string index = "i", string user = "ada") =>
-        AggregatedIndex.Run(reply => Cursors.Read(AggregatedIndex.ArgumentsOf($"FT.CURSOR READ {index} {words}"), index, user, reply));
+        AggregationFixture.Run(reply => Cursors.Read(AggregationFixture.ArgumentsOf($"FT.CURSOR READ {index} {words}"), index, user, reply));
 }

@@ -55,7 +55,7 @@ public sealed class DefinitionStreamTests : IDisposable
     public void A_set_follows_random_changes_as_a_server_does_and_brings_any_other_server_and_its_replica_there()
     {
         using TestNode target = new(), replica = new();
-        var (random, followed) = (new Random(1), IndexSet.Empty);
+        var (random, followed) = (new Random(1), IndexDefinitionSet.Empty);
         for (int step = 0; step < 600; step++)
         {
             _node.Line(Draw());
@@ -89,7 +89,7 @@ public sealed class DefinitionStreamTests : IDisposable
     {
         _node.Line("FT.CREATE same SCHEMA f TAG");
         _node.Line("FT.CREATE own SCHEMA f TAG");
-        CatalogEntry? same = _node.Engine.Indexes.Find("same");
+        SearchIndexCatalogEntry? same = _node.Engine.Indexes.Find("same");
         _node.Replication.DropPropagated();
 
         Assert.Equal("OK", Restore(_node.Client, Make("FT.CREATE same SCHEMA f TAG"), keepsOthers: true));
@@ -119,7 +119,7 @@ public sealed class DefinitionStreamTests : IDisposable
         _node.Line("ACL SETUSER u on nopass ~u:* +@all");
         TestClient client = _node.Connect();
         client.Line("AUTH u any");
-        Assert.Contains("NOPERM", Restore(client, IndexSet.Empty));
+        Assert.Contains("NOPERM", Restore(client, IndexDefinitionSet.Empty));
     }
 
     [Theory]
@@ -144,13 +144,13 @@ public sealed class DefinitionStreamTests : IDisposable
 
     private static OwnedArguments Words(string line) => new([.. line.Split(' ').Select(Encoding.Latin1.GetBytes)]);
 
-    private static IndexSet Make(params string[] lines) => lines.Aggregate(IndexSet.Empty, (set, line) => set.After(Words(line).View));
+    private static IndexDefinitionSet Make(params string[] lines) => lines.Aggregate(IndexDefinitionSet.Empty, (set, line) => set.After(Words(line).View));
 
-    private static IndexSet Of(TestNode node) => IndexSet.Of(node.Engine.Indexes.GetDefinitionRequests());
+    private static IndexDefinitionSet Of(TestNode node) => IndexDefinitionSet.Of(node.Engine.Indexes.GetDefinitionRequests());
 
-    private static string Describe(IndexSet set) => Encoding.Latin1.GetString(set.ToCommand(keepsOthers: false).View[1]);
+    private static string Describe(IndexDefinitionSet set) => Encoding.Latin1.GetString(set.ToCommand(keepsOthers: false).View[1]);
 
-    private static string Restore(TestClient client, IndexSet set, bool keepsOthers = false) =>
+    private static string Restore(TestClient client, IndexDefinitionSet set, bool keepsOthers = false) =>
         client.Ask("FT._RESTORE", Describe(set), keepsOthers ? "REPLACE" : "FLUSH");
 
     private TestClient Follow(params string[] lines)

@@ -50,7 +50,7 @@ public sealed class SavedIndexesTests : IDisposable
                     "FT.CREATE second ON HASH PREFIX 1  SCORE 1 SCHEMA price NUMERIC",
                 ],
                 Lines(saved.Requests));
-            Assert.Empty(IndexSet.Of(saved).Losses);
+            Assert.Empty(IndexDefinitionSet.Of(saved).Losses);
             Assert.Equal(1, _store[0].Count);
         }
     }
@@ -71,13 +71,13 @@ public sealed class SavedIndexesTests : IDisposable
     {
         var indexes = Load(File(SavedAs(version, Plain("i", version, Field("v", 16, 0, saved), Price))));
         Assert.EndsWith($"SCHEMA v VECTOR {expected} price NUMERIC", Assert.Single(Lines(indexes.Requests)));
-        Assert.Equal(1, IndexSet.Of(indexes).Count);
+        Assert.Equal(1, IndexDefinitionSet.Of(indexes).Count);
     }
 
     [Fact]
     public void Unsupported_indexes_are_named_and_everything_else_is_loaded()
     {
-        var indexes = IndexSet.Of(Load(File(
+        var indexes = IndexDefinitionSet.Of(Load(File(
             ModuleData("scdtype00", 1),
             SavedAs(
                 25,
@@ -116,7 +116,7 @@ public sealed class SavedIndexesTests : IDisposable
         {
             byte[] file = [.. intact];
             file[random.Next(9, file.Length)] = (byte)random.Next(round % 2 == 0 ? 8 : 256);
-            Assert.True(Record.Exception(() => taken += IndexSet.Of(Load(file)).Count) is null or RdbFormatException);
+            Assert.True(Record.Exception(() => taken += IndexDefinitionSet.Of(Load(file)).Count) is null or RdbFormatException);
         }
 
         Assert.InRange(taken, 100, 900);
@@ -125,9 +125,9 @@ public sealed class SavedIndexesTests : IDisposable
     [Fact]
     public void Our_definitions_are_one_auxiliary_field_that_a_file_without_indexes_lacks()
     {
-        var requests = IndexSet.Of(Load(File(SavedAs(25, Shop)))).Requests;
+        var requests = IndexDefinitionSet.Of(Load(File(SavedAs(25, Shop)))).Requests;
         var file = Save(requests);
-        Assert.Equal(Lines(requests), Lines(IndexSet.Of(Load(file)).Requests));
+        Assert.Equal(Lines(requests), Lines(IndexDefinitionSet.Of(Load(file)).Requests));
         Assert.Contains("akkakv-search-indexes", Assert.Single(RdbSamples.Read(file).Records.Except(RdbSamples.Read(Save([])).Records)));
         Assert.DoesNotContain("search", Encoding.Latin1.GetString(Save([])));
     }
@@ -136,7 +136,7 @@ public sealed class SavedIndexesTests : IDisposable
     public void A_definition_of_a_later_release_stops_the_load()
     {
         var saved = Load(Save([[.. "FT.CREATE i SCHEMA area GEOSHAPE".Split(' ').Select(Encoding.ASCII.GetBytes)]]));
-        Assert.Contains("GEOSHAPE", Assert.Throws<NotSupportedException>(() => IndexSet.Of(saved)).Message);
+        Assert.Contains("GEOSHAPE", Assert.Throws<NotSupportedException>(() => IndexDefinitionSet.Of(saved)).Message);
     }
 
     [Fact]
@@ -169,7 +169,7 @@ public sealed class SavedIndexesTests : IDisposable
         using var snapshot = store.TryBeginSnapshot()!;
         var output = new ArrayBufferWriter<byte>();
         Assert.True(
-            new StoreDump(snapshot, output, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null) { IndexDefinitions = requests }).Continue(int.MaxValue));
+            new StoreRdbWriter(snapshot, output, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null) { IndexDefinitions = requests }).Continue(int.MaxValue));
         return output.WrittenSpan.ToArray();
     }
 

@@ -39,7 +39,7 @@ public sealed class DocumentHelperTests
         List<(int Value, int Position)> expected = [.. items.OrderBy(item => item.Value)];
         int comparisons = 0;
 
-        foreach (var _ in SlicedSort.Sort(items, Compare))
+        foreach (var _ in IncrementalSort.Sort(items, Compare))
         {
             comparisons = 0;
         }

@@ -21,7 +21,7 @@ public sealed class IndexMemoryTests
         world.Write(store, world.Document("other"));
         for (int round = 0; round < 5; round++)
         {
-            PlainDocument[] versions = [world.Document("a"), world.Document("b"), world.Document("c")];
+            ModelDocument[] versions = [world.Document("a"), world.Document("b"), world.Document("c")];
             versions[2].Values["f2"] = ["no number"];
             Array.ForEach(versions, version => world.Write(store, version));
             byte[][] sources = [Bytes("a"), Bytes("b"), Bytes("c"), Bytes("a")];

@@ -16,9 +16,9 @@ public sealed class MatchingPropertyTests
     public void Random_queries_find_what_a_plain_scan_finds(int seed)
     {
         var world = new RandomSearchData(seed);
-        var scan = new PlainScan(world.Definition);
+        var scan = new BruteForceMatcher(world.Definition);
         using var store = new IndexedStore(world.Definition, guarded: true);
-        Dictionary<string, PlainDocument> documents = [];
+        Dictionary<string, ModelDocument> documents = [];
         for (int round = 0; round < 60; round++)
         {
             for (int write = 0; write < (round == 0 ? Keys : 4); write++)
@@ -27,12 +27,12 @@ public sealed class MatchingPropertyTests
             }
 
             Query query = world.Query();
-            IEnumerable<PlainDocument> expected = documents.Values.Where(document => scan.Matches(query.Filter, document));
+            IEnumerable<ModelDocument> expected = documents.Values.Where(document => scan.Matches(query.Filter, document));
             IEnumerable<string> found = store.Run(query, Scorer.TfIdf, Later(store)).Select(match => match.Key);
             if (query.Nearest is { } nearest)
             {
                 expected = expected.Where(document => !document.IsMissing(nearest.Field))
-                    .OrderBy(document => PlainScan.DistanceOf(document.Of<(float, float)>(nearest.Field).Single(), nearest.Vector))
+                    .OrderBy(document => BruteForceMatcher.DistanceOf(document.Of<(float, float)>(nearest.Field).Single(), nearest.Vector))
                     .ThenBy(document => document.Key.Length).ThenBy(document => document.Key, StringComparer.Ordinal).Take(nearest.Count);
                 Assert.Equal(expected.Select(document => document.Key), found);
             }
@@ -51,9 +51,9 @@ public sealed class MatchingPropertyTests
     public void Writes_between_steps_never_lose_a_document_that_always_matches_or_return_a_key_twice(int seed)
     {
         var world = new RandomSearchData(100 + seed);
-        var scan = new PlainScan(world.Definition);
+        var scan = new BruteForceMatcher(world.Definition);
         using var store = new IndexedStore(world.Definition, guarded: true);
-        Dictionary<string, PlainDocument> documents = [];
+        Dictionary<string, ModelDocument> documents = [];
         for (int write = 0; write < Keys; write++)
         {
             Change(world, store, documents);
@@ -63,7 +63,7 @@ public sealed class MatchingPropertyTests
         {
             Query query = world.Query();
             HashSet<string> found = [];
-            bool Matches(string key) => documents.TryGetValue(key, out PlainDocument? document) && scan.Matches(query.Filter, document)
+            bool Matches(string key) => documents.TryGetValue(key, out ModelDocument? document) && scan.Matches(query.Filter, document)
                 && (query.Nearest is null || !document.IsMissing(query.Nearest.Field));
             HashSet<string> steady = [.. documents.Keys.Where(Matches)];
             using var matcher = new QueryMatcher(store.Index, query, Later(store), Scorer.Bm25Std);
@@ -110,7 +110,7 @@ public sealed class MatchingPropertyTests
         using IndexedStore whole = new(world.Definition), first = new(world.Definition), second = new(world.Definition);
         for (int number = 0; number < Keys; number++)
         {
-            PlainDocument document = world.Document($"k{number}");
+            ModelDocument document = world.Document($"k{number}");
             world.Write(whole, document);
             world.Write(number % 3 == 0 ? first : second, document);
         }
@@ -135,7 +135,7 @@ public sealed class MatchingPropertyTests
 
     private static QueryScope Later(IndexedStore store) => new() { NowMs = store.NowMs + 2, Reply = store.Scope.Reply };
 
-    private static string Change(RandomSearchData world, IndexedStore store, Dictionary<string, PlainDocument> documents)
+    private static string Change(RandomSearchData world, IndexedStore store, Dictionary<string, ModelDocument> documents)
     {
         string key = $"k{world.Next(Keys)}";
         if (world.Chance(4))

@@ -40,7 +40,7 @@ internal sealed class RandomSearchData
     public bool Chance(int oneIn) => _random.Next(oneIn) == 0;
 
     /// <summary>A new document, or one that differs from <paramref name="before"/> in a field.</summary>
-    public PlainDocument Document(string key, PlainDocument? before = null)
+    public ModelDocument Document(string key, ModelDocument? before = null)
     {
         Dictionary<string, object[]> values = new(before?.Values ?? []);
         foreach (FieldDefinition field in before is null ? Definition.Fields : [Field<FieldDefinition>()])
@@ -53,11 +53,11 @@ internal sealed class RandomSearchData
             }
         }
 
-        return new PlainDocument(key, values, [.. values.Keys.Where(_ => !IsJson && Chance(12))], IsHidden: Chance(15));
+        return new ModelDocument(key, values, [.. values.Keys.Where(_ => !IsJson && Chance(12))], IsHidden: Chance(15));
     }
 
     /// <summary>Keys and fields that get an expiry expire a millisecond from now.</summary>
-    public void Write(IndexedStore store, PlainDocument document)
+    public void Write(IndexedStore store, ModelDocument document)
     {
         if (IsJson)
         {
@@ -137,7 +137,7 @@ internal sealed class RandomSearchData
     private WordNode WordNode()
     {
         TermPattern pattern = Pattern();
-        byte[]? stem = pattern.Kind == PatternKind.Exact && !Chance(3) ? PlainScan.StemOf(pattern.Text) : null;
+        byte[]? stem = pattern.Kind == PatternKind.Exact && !Chance(3) ? BruteForceMatcher.StemOf(pattern.Text) : null;
         return new WordNode(Chance(3) ? (UInt128)Next(8) : UInt128.MaxValue, pattern, stem);
     }
 

@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaKv.Tests.Commands.Harness;
-using static AkkaKv.Tests.Search.Searching.SteppedIndex;
+using static AkkaKv.Tests.Search.Searching.StepwiseQueryFixture;
 
 namespace AkkaKv.Tests.Search.Searching;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaKv.Search;
 using AkkaKv.Search.Execution;
-using static AkkaKv.Tests.Search.Searching.SteppedIndex;
+using static AkkaKv.Tests.Search.Searching.StepwiseQueryFixture;
 
 namespace AkkaKv.Tests.Search.Searching;
 
@@ -22,8 +22,8 @@ public sealed class SearchMergeTests
     public void The_merged_parts_of_shards_are_the_reply_of_one_index_with_all_keys(int shardCount, bool isJson)
     {
         var random = new Random(shardCount);
-        using var whole = new SteppedIndex(isJson ? JsonSchema : HashSchema);
-        SteppedIndex[] shards = [.. Enumerable.Range(0, shardCount).Select(_ => new SteppedIndex(isJson ? JsonSchema : HashSchema))];
+        using var whole = new StepwiseQueryFixture(isJson ? JsonSchema : HashSchema);
+        StepwiseQueryFixture[] shards = [.. Enumerable.Range(0, shardCount).Select(_ => new StepwiseQueryFixture(isJson ? JsonSchema : HashSchema))];
         string[][] writes = [.. Enumerable.Range(0, 90).Select(number => RandomDocument(random, $"k{number}", isJson))];
         Array.ForEach(writes, whole.Write);
         random.Shuffle(writes);
@@ -54,7 +54,7 @@ public sealed class SearchMergeTests
     [Fact]
     public void The_nearest_of_all_shards_are_chosen_before_they_are_sorted_by_a_field()
     {
-        using SteppedIndex near = new(HashSchema), far = new(HashSchema);
+        using StepwiseQueryFixture near = new(HashSchema), far = new(HashSchema);
         near.Write("HSET", "a", "n", "9", "v", Vector(1, 0));
         near.Write("HSET", "b", "n", "8", "v", Vector(2, 0));
         far.Write("HSET", "c", "n", "1", "v", Vector(3, 0));
@@ -69,7 +69,7 @@ public sealed class SearchMergeTests
     [Fact]
     public void A_part_that_is_cut_short_or_too_long_is_an_error_and_no_changed_byte_breaks_the_reply()
     {
-        using var index = new SteppedIndex(HashSchema);
+        using var index = new StepwiseQueryFixture(HashSchema);
         index.Write("HSET", "a", "n", "1", "s", "Red", "t", "pear");
         index.Write("HSET", "b", "n", "2");
         IQueryRequest request = index.Parse(Split("* SORTBY s WITHSORTKEYS WITHSCORES"));
@@ -101,7 +101,7 @@ public sealed class SearchMergeTests
     [Fact]
     public void A_merged_page_that_exceeds_the_limit_of_bytes_is_an_error()
     {
-        using var index = new SteppedIndex(HashSchema);
+        using var index = new StepwiseQueryFixture(HashSchema);
         index.Write("HSET", "a", "large", new string('x', 1 << 20));
         IQueryRequest request = index.Parse(Split("* LIMIT 0 300"));
         ReadOnlyMemory<byte>[] parts = [.. Enumerable.Repeat(index.PartOf(request), 300)];

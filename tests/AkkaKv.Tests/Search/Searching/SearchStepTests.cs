@@ -1,7 +1,7 @@
 using AkkaKv.Protocol;
 using AkkaKv.Search;
 using AkkaKv.Search.Execution;
-using static AkkaKv.Tests.Search.Searching.SteppedIndex;
+using static AkkaKv.Tests.Search.Searching.StepwiseQueryFixture;
 
 namespace AkkaKv.Tests.Search.Searching;
 
@@ -17,7 +17,7 @@ public sealed class SearchStepTests
     [InlineData(60)]
     public void A_page_stays_full_when_its_documents_are_deleted_before_they_are_loaded(int deleted)
     {
-        using SteppedIndex index = Queue(100);
+        using StepwiseQueryFixture index = Queue(100);
         IQueryRequest request = index.Parse(Split("@state:{open} SORTBY n RETURN 2 n large LIMIT 0 5"));
 
         RespValue reply = AnswerWithChangeAfterFirstRow(index, request, () => Delete(index, 1, deleted));
@@ -29,7 +29,7 @@ public sealed class SearchStepTests
     [Fact]
     public void KNN_finds_another_neighbour_for_one_that_is_deleted_before_it_is_loaded()
     {
-        using SteppedIndex index = Queue(10);
+        using StepwiseQueryFixture index = Queue(10);
         IQueryRequest request = index.Parse("*=>[KNN 3 @v $q]", "PARAMS", "2", "q", Vector(0));
 
         RespValue reply = AnswerWithChangeAfterFirstRow(index, request, () => Delete(index, 1, 1));
@@ -40,7 +40,7 @@ public sealed class SearchStepTests
     [Fact]
     public void A_document_that_changes_before_it_is_loaded_is_matched_and_sorted_again()
     {
-        using SteppedIndex index = Queue(4);
+        using StepwiseQueryFixture index = Queue(4);
         IQueryRequest request = index.Parse(Split("@state:{open} SORTBY n RETURN 2 n large"));
 
         RespValue reply = AnswerWithChangeAfterFirstRow(index, request, () =>
@@ -56,7 +56,7 @@ public sealed class SearchStepTests
     [Fact]
     public void A_document_that_falls_behind_the_page_before_it_is_loaded_makes_room_for_the_next()
     {
-        using SteppedIndex index = Queue(6);
+        using StepwiseQueryFixture index = Queue(6);
         IQueryRequest request = index.Parse(Split("@state:{open} SORTBY n RETURN 2 n large LIMIT 0 3"));
 
         RespValue reply = AnswerWithChangeAfterFirstRow(index, request, () => index.Write("HSET", "k1", "n", "99"));
@@ -73,7 +73,7 @@ public sealed class SearchStepTests
     {
         const int Count = 1500;
         var random = new Random(seed);
-        using var index = new SteppedIndex(Schema);
+        using var index = new StepwiseQueryFixture(Schema);
         for (int n = 0; n < Count; n++)
         {
             index.Write("HSET", $"k{n}", "n", $"{n}", "state", n % 5 == 0 ? "done" : "open");
@@ -103,7 +103,7 @@ public sealed class SearchStepTests
     [Fact]
     public void Each_large_document_is_loaded_and_written_in_a_step_of_its_own()
     {
-        using SteppedIndex index = Queue(20);
+        using StepwiseQueryFixture index = Queue(20);
 
         Assert.InRange(Finish(index.Parse(Split("* LIMIT 0 20")).Answer(index.Index, index.NewScope())), 40, 70);
         Assert.InRange(Finish(index.Parse(Split("* LIMIT 0 0")).Answer(index.Index, index.NewScope())), 0, 5);
@@ -114,7 +114,7 @@ public sealed class SearchStepTests
     [InlineData("$.a")]
     public void The_paths_of_a_request_may_pass_over_a_document_a_few_times_but_not_a_hundred(string path)
     {
-        using var index = new SteppedIndex("ON JSON SCHEMA $.n AS n NUMERIC");
+        using var index = new StepwiseQueryFixture("ON JSON SCHEMA $.n AS n NUMERIC");
         index.Write("JSON.SET", "k", "$", $$"""{"n":1,"a":[{{string.Join(',', Enumerable.Repeat("{\"x\":1234}", 5000))}}]}""");
         RespValue Return(int paths) =>
             index.Answer(index.Parse(["*", "RETURN", $"{3 * paths}", .. Enumerable.Range(0, paths).SelectMany(n => new[] { path, "AS", $"p{n}" })]));
@@ -123,9 +123,9 @@ public sealed class SearchStepTests
         Assert.StartsWith("The JSON paths take too many steps", Assert.Throws<SearchException>(() => Return(100)).Message, StringComparison.Ordinal);
     }
 
-    private static SteppedIndex Queue(int count)
+    private static StepwiseQueryFixture Queue(int count)
     {
-        var index = new SteppedIndex(Schema);
+        var index = new StepwiseQueryFixture(Schema);
         for (int n = 0; n < count; n++)
         {
             index.Write("HSET", $"k{n}", "n", $"{n}", "state", "open", "v", Vector(n), "large", Large);
@@ -134,7 +134,7 @@ public sealed class SearchStepTests
         return index;
     }
 
-    private static void Delete(SteppedIndex index, int first, int count)
+    private static void Delete(StepwiseQueryFixture index, int first, int count)
     {
         foreach (int n in Enumerable.Range(first, count))
         {
@@ -143,7 +143,7 @@ public sealed class SearchStepTests
     }
 
     /// <summary>The first step that allocates as much as a large document is the one that loads the first row.</summary>
-    private static RespValue AnswerWithChangeAfterFirstRow(SteppedIndex index, IQueryRequest request, Action change)
+    private static RespValue AnswerWithChangeAfterFirstRow(StepwiseQueryFixture index, IQueryRequest request, Action change)
     {
         index.Answer(request);
         long before = GC.GetAllocatedBytesForCurrentThread();

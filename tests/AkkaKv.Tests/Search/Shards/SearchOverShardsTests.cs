@@ -28,7 +28,7 @@ public sealed class SearchOverShardsTests : ShardedSearchTest
     [InlineData("3", false)]
     public void Three_shards_answer_as_one_server_with_the_same_documents(string protocol, bool isTrusted)
     {
-        World = new RouterWorld(shards: 3, isTrusted);
+        World = new RouterSimulation(shards: 3, isTrusted);
         using var single = new TestNode();
         var random = new Random(7);
         string Word() => Words[random.Next(Words.Length)];
@@ -69,7 +69,7 @@ public sealed class SearchOverShardsTests : ShardedSearchTest
     [Fact]
     public void A_router_without_shards_forwards_the_query_as_it_is()
     {
-        World = new RouterWorld(shards: 1);
+        World = new RouterSimulation(shards: 1);
         Fill();
 
         Assert.Equal(AllFound, Client.Ask(Search));
@@ -120,7 +120,7 @@ public sealed class SearchOverShardsTests : ShardedSearchTest
     [InlineData("+@all ~a*", true, "-NOPERM")]
     public void A_user_needs_the_rights_of_the_command_and_no_others(string rules, bool isTrusted, string reply)
     {
-        World = new RouterWorld(shards: 3, isTrusted);
+        World = new RouterSimulation(shards: 3, isTrusted);
         Fill();
         World.Configure($"ACL SETUSER some on >pw {rules}");
 

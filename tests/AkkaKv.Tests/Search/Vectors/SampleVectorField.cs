@@ -40,7 +40,7 @@ internal sealed class SampleVectorField : IDisposable
     };
 
     /// <summary>Builds a nearest-neighbour request whose ties go to the higher document id, an order that no scan would produce by accident.</summary>
-    public static NearestRequest Request(int count, int? ef = null, bool isExact = false) => new(count, (left, right) => right.CompareTo(left), ef, isExact);
+    public static KnnSearchOptions Request(int count, int? ef = null, bool isExact = false) => new(count, (left, right) => right.CompareTo(left), ef, isExact);
 
     /// <summary>Runs a search to its end, with an action between its steps.</summary>
     public static List<VectorHit> Run(Func<Func<VectorHit, bool>, IEnumerable<WorkStep>> search, Action? betweenSteps = null)

@@ -4,7 +4,7 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Tests.Sentinel.World;
 
 /// <summary>A data node as a sentinel sees it: PING, INFO, and a change of role in a transaction.</summary>
-internal sealed class FakeInstance(SentinelWorld world, int port)
+internal sealed class FakeInstance(SentinelGroupSimulation world, int port)
 {
     private int _starts;
 

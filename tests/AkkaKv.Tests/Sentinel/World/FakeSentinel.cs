@@ -4,7 +4,7 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Tests.Sentinel.World;
 
 /// <summary>The host of one monitor: a process that can crash, with a disk that survives it.</summary>
-internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSettings settings, DeclaredVoters? voters)
+internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, MasterSettings settings, DeclaredVoters? voters)
 {
     private readonly SentinelOutbox _outbox = new();
     private readonly Dictionary<int, FakeInstance> _links = [];
@@ -52,7 +52,7 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
             Disk,
             world.Now,
             (ulong)Port);
-        Feed(TimePassed.Instance);
+        Feed(MonitorTimerElapsed.Instance);
     }
 
     public void Crash()
@@ -73,7 +73,7 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
     {
         foreach (var link in _listening.Where(link => _links.GetValueOrDefault(link) == instance))
         {
-            FeedAfter(SentinelWorld.LatencyMs, new RedisHelloArrived(payload));
+            FeedAfter(SentinelGroupSimulation.LatencyMs, new RedisHelloArrived(payload));
         }
     }
 
@@ -120,7 +120,7 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
         foreach (var (link, _) in _links.Where(entry => entry.Value == instance && entry.Key != exceptLink).ToList())
         {
             _links.Remove(link);
-            FeedAfter(SentinelWorld.LatencyMs, new LinkLost(link, reason));
+            FeedAfter(SentinelGroupSimulation.LatencyMs, new LinkLost(link, reason));
         }
     }
 
@@ -213,11 +213,11 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
 
         if (!instance.IsAlive)
         {
-            FeedAfter(SentinelWorld.LatencyMs, new LinkLost(open.Link, LinkFailure.Refused));
+            FeedAfter(SentinelGroupSimulation.LatencyMs, new LinkLost(open.Link, LinkFailure.Refused));
             return;
         }
         _links[open.Link] = instance;
-        FeedAfter(SentinelWorld.LatencyMs, new LinkOpened(open.Link));
+        FeedAfter(SentinelGroupSimulation.LatencyMs, new LinkOpened(open.Link));
     }
 
     private void Send(SendCommand send)
@@ -233,7 +233,7 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
         }
 
         var incarnation = _incarnation;
-        world.After(SentinelWorld.LatencyMs, () =>
+        world.After(SentinelGroupSimulation.LatencyMs, () =>
         {
             if (incarnation != _incarnation || !_links.ContainsKey(send.Link))
             {
@@ -246,7 +246,7 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
             }
 
             var (kind, text) = instance.Execute(Id, send.Link, send.Arguments);
-            FeedAfter(SentinelWorld.LatencyMs, new ReplyArrived(send.Link, send.Tag, kind, text));
+            FeedAfter(SentinelGroupSimulation.LatencyMs, new ReplyArrived(send.Link, send.Tag, kind, text));
         });
     }
 
@@ -307,7 +307,7 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
             }
 
             _scheduledFor = long.MaxValue;
-            Feed(TimePassed.Instance);
+            Feed(MonitorTimerElapsed.Instance);
         });
     }
 }

@@ -4,7 +4,7 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Tests.Sentinel.World;
 
 /// <summary>A fake sentinel that exposes a simulated monitor to the SENTINEL commands, with helpers that send it requests.</summary>
-internal sealed class FakeSentinelDirectory(SentinelWorld world, string sentinelId) : ISentinelDirectory
+internal sealed class FakeSentinelDirectory(SentinelGroupSimulation world, string sentinelId) : ISentinelCommandHost
 {
     public string MyId => sentinelId;
 

@@ -7,7 +7,7 @@ namespace AkkaKv.Tests.Sentinel.World;
 /// <summary>Runs a scenario file. Lines that start with <c>#</c> are comments, those with <c>&gt;</c> are commands, and all others are the expected output of the commands before them. <see cref="Run"/> returns the file with the actual output.</summary>
 internal sealed class ScenarioScript
 {
-    private readonly SentinelWorld _world = new();
+    private readonly SentinelGroupSimulation _world = new();
     private readonly StringBuilder _text = new();
     private int _shown;
 

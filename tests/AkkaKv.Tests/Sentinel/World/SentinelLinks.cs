@@ -3,7 +3,7 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Tests.Sentinel.World;
 
 /// <summary>One sentinel's RESP connections to other sentinels, as Redis Sentinel has them.</summary>
-internal sealed class SentinelLinks(SentinelWorld world, string id)
+internal sealed class SentinelLinks(SentinelGroupSimulation world, string id)
 {
     private readonly Dictionary<int, FakeSentinel> _links = [];
 
@@ -29,7 +29,7 @@ internal sealed class SentinelLinks(SentinelWorld world, string id)
             _links[open.Link] = other;
         }
 
-        owner.FeedAfter(SentinelWorld.LatencyMs, other.IsRunning ? new LinkOpened(open.Link) : new LinkLost(open.Link, LinkFailure.Refused));
+        owner.FeedAfter(SentinelGroupSimulation.LatencyMs, other.IsRunning ? new LinkOpened(open.Link) : new LinkLost(open.Link, LinkFailure.Refused));
         return true;
     }
 
@@ -41,7 +41,7 @@ internal sealed class SentinelLinks(SentinelWorld world, string id)
             return false;
         }
 
-        world.After(SentinelWorld.LatencyMs, () => Arrive(owner, other, send));
+        world.After(SentinelGroupSimulation.LatencyMs, () => Arrive(owner, other, send));
         return true;
     }
 
@@ -51,7 +51,7 @@ internal sealed class SentinelLinks(SentinelWorld world, string id)
         foreach (var (link, _) in _links.Where(entry => entry.Value == other).ToList())
         {
             _links.Remove(link);
-            world.Sentinel(id).FeedAfter(SentinelWorld.LatencyMs, new LinkLost(link, LinkFailure.Reset));
+            world.Sentinel(id).FeedAfter(SentinelGroupSimulation.LatencyMs, new LinkLost(link, LinkFailure.Reset));
         }
     }
 
@@ -68,7 +68,7 @@ internal sealed class SentinelLinks(SentinelWorld world, string id)
         }
         else
         {
-            owner.FeedAfter(SentinelWorld.LatencyMs, Answer(other, send));
+            owner.FeedAfter(SentinelGroupSimulation.LatencyMs, Answer(other, send));
         }
     }
 

@@ -98,7 +98,7 @@ internal static class DebugValueCommands
 
         bool withElements = context.Args.Count == 4 && !context.Args[3].SequenceEqual("0"u8);
         int number = 0;
-        for (var nodes = new QuicklistNodes(context.Database.ReadList(entry), context.Store.Limits.ListPlainLength); nodes.MoveNext();)
+        for (var nodes = new QuicklistNodeEnumerator(context.Database.ReadList(entry), context.Store.Limits.ListPlainLength); nodes.MoveNext();)
         {
             Log(context, $"{{quicklist node({number++})}} {{container : {(nodes.IsPlain ? "PLAIN" : "PACKED")}, size: {SizeOf(nodes)}, count: {nodes.Count}}}");
         }
@@ -151,7 +151,7 @@ internal static class DebugValueCommands
         ListView list = context.Database.ReadList(entry);
         long count = 0;
         long bytes = 0;
-        for (var nodes = new QuicklistNodes(list, context.Store.Limits.ListPlainLength); nodes.MoveNext();)
+        for (var nodes = new QuicklistNodeEnumerator(list, context.Store.Limits.ListPlainLength); nodes.MoveNext();)
         {
             count++;
             bytes += SizeOf(nodes);
@@ -163,7 +163,7 @@ internal static class DebugValueCommands
                 + $"ql_uncompressed_size:{bytes}");
     }
 
-    private static long SizeOf(in QuicklistNodes nodes) => nodes.IsPlain ? nodes.Element.Length : nodes.Entries.Length + EncodedListpackOverhead;
+    private static long SizeOf(in QuicklistNodeEnumerator nodes) => nodes.IsPlain ? nodes.Element.Length : nodes.Entries.Length + EncodedListpackOverhead;
 
     private static bool TryFind(CommandContext context, out Entry entry)
     {

@@ -63,7 +63,7 @@ internal readonly ref struct FilterOperand
 /// <summary>
 /// The comparisons of filters. Numbers compare by value, strings by their bytes, containers only for equality, and values of different types not at all.
 /// </summary>
-internal sealed class FilterComparison(PathBudget budget)
+internal sealed class FilterComparison(JsonPathStepBudget budget)
 {
     /// <summary>Comparing this many bytes of a string or a name costs one step of the JSON path's evaluation budget.</summary>
     public const int BytesPerStep = 32;
@@ -103,7 +103,7 @@ internal sealed class FilterComparison(PathBudget budget)
             return false;
         }
 
-        JsonChildren others = right.GetEnumerator();
+        JsonChildEnumerator others = right.GetEnumerator();
         foreach (JsonChild child in left)
         {
             // Array elements have empty names, and object members are usually in the same order.

@@ -12,7 +12,7 @@ public sealed class JsonPathEvaluator
     /// <summary>The depth value that is passed while a filter's operand is evaluated. It means that no location is tracked.</summary>
     private const int InTerm = -1;
 
-    private readonly PathBudget _budget = new();
+    private readonly JsonPathStepBudget _budget = new();
     private readonly FilterComparison _comparison;
     private readonly int[] _location = new int[JsonLimits.DepthMax + 1];
 
@@ -31,7 +31,7 @@ public sealed class JsonPathEvaluator
     /// <summary>Why the last evaluation was aborted.</summary>
     public JsonPathFailure Failure => _budget.Failure;
 
-    /// <inheritdoc cref="PathBudget.StepsSpent"/>
+    /// <inheritdoc cref="JsonPathStepBudget.StepsSpent"/>
     internal long StepsSpent => _budget.StepsSpent;
 
     /// <summary>Switches to the first document of a command. All paths that follow share one budget of steps.</summary>
@@ -188,12 +188,12 @@ public sealed class JsonPathEvaluator
     {
         int count = value.Kind == JsonKind.Array ? value.Count : 0;
         int end = _budget.TrySpendOnSearch(count) ? ClampIndex(step.Second, count) : 0;
-        JsonChildren elements = value.GetEnumerator();
+        JsonChildEnumerator elements = value.GetEnumerator();
         int passed = 0;
         for (long position = ClampIndex(step.First, count); position < end && !_budget.HasFailed; position += step.Number)
         {
             // An array that may be packed is traversed once, instead of being searched for each selected element.
-            for (; count <= JsonTag.PackedMax && passed <= position; passed++)
+            for (; count <= JsonBinaryFormat.PackedMax && passed <= position; passed++)
             {
                 elements.MoveNext();
             }

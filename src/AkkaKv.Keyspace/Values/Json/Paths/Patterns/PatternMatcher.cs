@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 /// .NET's regular expression engines can only be stopped by a timeout, which would let servers decide differently. Even the engine without backtracking takes
 /// seconds for <c>(a{1,20}){20}b</c> in 600 characters.
 /// </remarks>
-internal sealed class PatternMatcher(PathBudget budget)
+internal sealed class PatternMatcher(JsonPathStepBudget budget)
 {
     private int[] _pending = [];
     private int[] _waiting = [];

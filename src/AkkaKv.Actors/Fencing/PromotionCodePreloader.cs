@@ -1,0 +1,70 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using AkkaKv.Commands;
+using AkkaKv.Node.Durability;
+using AkkaKv.Node.Fencing;
+using AkkaKv.Node.Gateway;
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Replication;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Actors.Fencing;
+
+/// <summary>Loads the code that a replica first runs when it becomes the master, without running it.</summary>
+/// <remarks>
+/// The runtime links even precompiled code at its first call. Without preloading, linking takes a new master longer than the takeover itself. A type missing
+/// from the preload list only costs time.
+/// </remarks>
+internal static class PromotionCodePreloader
+{
+    private const BindingFlags Declared = BindingFlags.DeclaredOnly | BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public
+        | BindingFlags.NonPublic;
+
+    private static readonly Type[] NodeTypes =
+    [
+        typeof(ReplicationController), typeof(ReplicationRole), typeof(FollowedMaster), typeof(ReplicationHistory),
+        typeof(LeaseKeeper), typeof(WriteLease), typeof(LeaseMessageSerializer), typeof(WriteFence), typeof(MasterWriteGuard),
+        typeof(ShardQuorum), typeof(QuorumLeadership), typeof(QuorumMemberHello), typeof(MemberDiagnostics), typeof(MemberStateJournal),
+        typeof(ReplicaRequests), typeof(ReplicaHandshake), typeof(AttachedReplicas), typeof(AttachedReplica), typeof(ReplicationStreamSender), typeof(ReplicaSession),
+        typeof(ReplicaRoster),
+        typeof(OutgoingReplicationStream), typeof(ClientConnection), typeof(HeldReplies), typeof(RequestBatchGroup),
+    ];
+
+    /// <summary>The command types to preload, listed by name because they are internal to their assembly.</summary>
+    private static readonly string[] CommandTypes =
+    [
+        "Handlers.Transactions.TransactionCommands", "Handlers.Server.ReplicationCommands", "Handlers.Connection.ClientKillCommand",
+        "Handlers.Connection.ClientFilter",
+        "Handlers.Connection.RoutedClientCommand", "Handlers.Connection.TrustedRouterCommands", "Sessions.RouterReconnectHistory", "Sessions.Transaction",
+        "Execution.CommandRunner", "Execution.Propagation", "Execution.BlockedSessions", "Execution.ShardSettings", "Scripts.ReplicatedScripts", "Host.HostEvents",
+    ];
+
+    /// <summary>Preloads the code that a new master runs first. Returns whether all listed types were found.</summary>
+    public static bool Load()
+    {
+        var commandTypes = CommandTypes.Select(name => typeof(CommandEngine).Assembly.GetType($"AkkaKv.Commands.{name}")).OfType<Type>().ToList();
+        foreach (var type in NodeTypes.Concat(commandTypes))
+        {
+            Load(type);
+        }
+
+        return commandTypes.Count == CommandTypes.Length;
+    }
+
+    private static void Load(Type type)
+    {
+        foreach (var method in type.GetMethods(Declared).Concat<MethodBase>(type.GetConstructors(Declared)))
+        {
+            if (!method.IsAbstract && !method.ContainsGenericParameters)
+            {
+                RuntimeHelpers.PrepareMethod(method.MethodHandle);
+            }
+        }
+
+        // Lambdas and iterators are nested types.
+        foreach (var nested in type.GetNestedTypes(Declared).Where(nested => !nested.ContainsGenericParameters))
+        {
+            Load(nested);
+        }
+    }
+}

@@ -1,0 +1,21 @@
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.Operations;
+
+namespace AkkaKv.Actors.Operations;
+
+/// <summary>Collects a data node's status report inside the keyspace actor. It costs as much as a client's INFO.</summary>
+internal sealed class DataNodeReportRequest : IKeyspaceWork
+{
+    private readonly TaskCompletionSource<DataNodeReport> _report = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes with the data node's status report.</summary>
+    public Task<DataNodeReport> Report => _report.Task;
+
+    /// <inheritdoc/>
+    public void Execute(KeyspaceWorkContext turn)
+    {
+        var newest = turn.Engine.SlowLog.Entries.FirstOrDefault();
+        _report.TrySetResult(new DataNodeReport(
+            turn.Engine.Describe(turn.NowMs), turn.Engine.SlowLog.Count, newest?.Id ?? -1, newest?.Amount ?? 0));
+    }
+}

@@ -1,0 +1,92 @@
+using System.Text;
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Recording;
+using AkkaKv.Backup.Stores;
+
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>The local archive between a copy's source and target, and the recorder that fills it. It is not fsynced: if it is damaged, the source is read again.</summary>
+internal sealed class CopyStagingArchive : IAsyncDisposable
+{
+    private const long RebaseMinBytes = 1L << 30;
+
+    /// <summary>
+    /// How much history is kept before the applied restore point. The archive keeps only one of several identical points per second, which may be older than
+    /// the applied point.
+    /// </summary>
+    private const long KeptBeforeMs = 2_000;
+
+    private readonly JobEventLoop _loop;
+    private readonly ArchiveWriter _writer;
+    private readonly long _formerRunEndMs;
+    private readonly CancellationTokenSource _closed = new();
+    private ClusterBackupRecorder? _recorder;
+    private Task _recording = Task.CompletedTask;
+
+    private CopyStagingArchive(JobEventLoop loop, ArchiveWriter writer) => (_loop, _writer, _formerRunEndMs) = (loop, writer, writer.LastStored?.TimeMs ?? 0);
+
+    public IArchiveReader Reader => _writer.Reader;
+
+    /// <summary>The recorder's progress with the first snapshots.</summary>
+    public JobProgress Progress { get; } = new();
+
+    /// <summary>Returns the name under which the target's marker keys refer to a restore point. No restore point of another archive has the same name.</summary>
+    public static string NameOf(RestorePoint point) => $"{point.TimeMs}-{SequenceHash.Of(Encoding.UTF8.GetBytes(string.Join(' ', point.Shards))).Value:x16}";
+
+    public static async Task<CopyStagingArchive> OpenAsync(JobEventLoop loop, WorkDirectory directory, CancellationToken stop)
+    {
+        var options = new ArchiveOptions { IsContinuous = true, RetentionMs = 0, FlushIntervalMs = 100 };
+        var writer = await ArchiveWriter.OpenAsync(loop, new DirectoryStore(loop, directory.ArchivePath, syncs: false), options, stop);
+        writer.KeepFromMs = 0;
+        return new CopyStagingArchive(loop, writer);
+    }
+
+    /// <summary>Finds a restore point by its name. The archive may have kept only an earlier point with the same offsets.</summary>
+    public async Task<RestorePoint> FindAsync(string name, CancellationToken stop) =>
+        long.TryParse(name.Split('-')[0], out var timeMs) && (await Reader.FindPointsAsync(timeMs, stop)).Before is { } point
+            && NameOf(point with { TimeMs = timeMs }) == name
+            ? point with { TimeMs = timeMs }
+            : throw new BackupException(BackupFailureKind.Damaged, "The work directory does not have the point at which the copy was stopped");
+
+    public void Record(CopyClusterReader source)
+    {
+        var options = new RecorderOptions { HoldMs = 0, RebaseMinBytes = RebaseMinBytes, LastPointMs = _formerRunEndMs };
+        _recorder = new ClusterBackupRecorder(_loop, source.Finder, source.Access, _writer, options, Progress);
+        _recording = _recorder.FollowAsync(_closed.Token);
+    }
+
+    public void RequestRebase() => _recorder?.RequestRebase();
+
+    public void KeepFrom(RestorePoint point) => _writer.KeepFromMs = point.TimeMs - KeptBeforeMs;
+
+    /// <summary>Waits until this run's newest stored restore point meets a condition; null after the timeout. Throws if the recorder has failed.</summary>
+    public async Task<RestorePoint?> WaitAsync(Func<RestorePoint, bool> isWanted, long timeoutMs, CancellationToken stop)
+    {
+        for (var deadlineMs = _loop.NowMs + timeoutMs; ; await _writer.Stored.WaitAsync(deadlineMs - _loop.NowMs, stop))
+        {
+            stop.ThrowIfCancellationRequested();
+            if (_recording.IsCompleted)
+            {
+                await _recording;
+            }
+
+            if (_writer.LastStored is { } point && point.TimeMs > _formerRunEndMs && isWanted(point))
+            {
+                return point;
+            }
+
+            if (_loop.NowMs >= deadlineMs)
+            {
+                return null;
+            }
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _closed.Cancel();
+        await Task.WhenAny(_recording);
+        await _writer.CloseAsync();
+        _closed.Dispose();
+    }
+}

@@ -1,0 +1,23 @@
+using AkkaKv.Backup.Archives;
+
+namespace AkkaKv.Backup.Recording;
+
+/// <summary>Tracks how much of a shard's snapshot and log has been passed to the archive writer. This state survives reconnects and failovers.</summary>
+internal sealed class BackupChainLogState(BackupChain chain, long startedAt)
+{
+    public string Id => chain.Id;
+
+    public long BaseOffset => chain.BaseOffset;
+
+    /// <summary>When the base snapshot was taken, on the monotonic clock.</summary>
+    public long StartedAt => startedAt;
+
+    /// <summary>The end of the log. It is always a committed position, so that a new master can continue there.</summary>
+    public StreamPosition End { get; set; } = chain.End;
+
+    /// <summary>The time of the last checkpoint that the log has reached. Until it reaches one, the time of the last restore point.</summary>
+    public long ReachedMs { get; set; }
+
+    public bool IsWorthReplacing(RecorderOptions options, long now) =>
+        End.Offset - BaseOffset > Math.Max(chain.BaseBytes, options.RebaseMinBytes) || now - startedAt >= options.RebaseAfterMs;
+}

@@ -1,0 +1,113 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Servers;
+
+namespace AkkaKv.Backup.Recording;
+
+/// <summary>The state that the parts of a running recorder share: dependencies, background tasks and current problems.</summary>
+internal sealed class BackupRecorderContext(
+    JobEventLoop loop, ServerConnectionOptions access, IArchiveWriter writer, RecorderOptions options, JobProgress progress, bool isContinuous)
+{
+    private readonly List<Task> _tasks = [];
+    private readonly HashSet<(string Topic, string Message)> _logged = [];
+
+    public JobEventLoop Loop => loop;
+
+    public ServerConnectionOptions Access => access;
+
+    public IArchiveWriter Writer => writer;
+
+    public RecorderOptions Options => options;
+
+    public JobProgress Progress => progress;
+
+    public bool IsContinuous => isContinuous;
+
+    /// <summary>Wakes the recorder when a checkpoint request or a log has made progress, or a task has ended.</summary>
+    public EventLoopSignal Changed { get; } = new(loop);
+
+    /// <summary>The latest pause in which the masters hold back their replies. Clients wait during it, so slow work on the event loop must wait until it ends.</summary>
+    public CheckpointBarrier? Hold { get; set; }
+
+    public RestorePoint? LastPoint { get; set; }
+
+    /// <summary>When the run last made progress towards a restore point, on the monotonic clock.</summary>
+    public long ProgressedAt { get; set; } = loop.NowMs;
+
+    /// <summary>The latest problem that has not been resolved.</summary>
+    public (string Topic, string Message)? Problem { get; private set; }
+
+    public Task WaitForHoldAsync(CancellationToken stop) => Hold?.WaitAsync(stop) ?? Task.CompletedTask;
+
+    /// <summary>Tracks a background task, whose exception ends the recording.</summary>
+    public void Watch(Task task) => _tasks.Add(NotifyAfterAsync(task));
+
+    /// <summary>Forgets the tasks that have ended, and throws if one has failed.</summary>
+    public async Task CheckTasksAsync()
+    {
+        if (_tasks.Find(task => task.IsFaulted) is { } failed)
+        {
+            await failed;
+        }
+
+        _tasks.RemoveAll(task => task.IsCompleted);
+    }
+
+    /// <summary>Waits for the cancelled tasks, so that none uses the writer after the run.</summary>
+    public async Task JoinAsync()
+    {
+        while (_tasks.Exists(task => !task.IsCompleted))
+        {
+            await Changed.WaitAsync(CancellationToken.None);
+        }
+    }
+
+    /// <summary>
+    /// Whether to retry after a server's refusal. A missing permission or command before the first restore point is a setup mistake; later it may be a change
+    /// that an operator will undo.
+    /// </summary>
+    public bool MayRetry(BackupException refusal) =>
+        LastPoint is not null || !(refusal.Failure is BackupFailureKind.Denied or BackupFailureKind.Usage || IsUnknownCommand(refusal.Message));
+
+    public static bool IsUnknownCommand(string error) => error.Contains("ERR unknown command", StringComparison.Ordinal);
+
+    /// <summary>Logs a message once, until its topic is resolved.</summary>
+    public void Warn(string topic, string message)
+    {
+        if (_logged.Add((topic, message)))
+        {
+            loop.Log.Warning("{0}: {1}", topic, message);
+        }
+    }
+
+    /// <summary>Reports a problem that the recorder tries to overcome.</summary>
+    public void Report(string topic, string message)
+    {
+        Problem = (topic, message.TrimEnd('.'));
+        Warn(topic, $"{message.TrimEnd('.')}. Trying again");
+    }
+
+    public void Resolve(string topic)
+    {
+        if (Problem?.Topic == topic)
+        {
+            Problem = null;
+        }
+
+        if (_logged.RemoveWhere(entry => entry.Topic == topic) > 0)
+        {
+            loop.Log.Info("{0}: back to normal", topic);
+        }
+    }
+
+    private async Task NotifyAfterAsync(Task task)
+    {
+        try
+        {
+            await task;
+        }
+        finally
+        {
+            Changed.Notify();
+        }
+    }
+}

@@ -1,0 +1,178 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Servers;
+
+namespace AkkaKv.Backup.Recording;
+
+/// <summary>Records a live cluster into an archive.</summary>
+/// <remarks>Each shard has a replication link for its snapshot and replication stream (<see cref="BackupChainRecorder"/>), and a connection that asks for the committed offset, called a checkpoint (<see cref="MasterCheckpointClient"/>). A <see cref="CheckpointRound"/> asks all masters at once. The streams are archived up to these checkpoints, which become a restore point if they cover all slots (<see cref="RestorePointQueue"/>).</remarks>
+internal sealed class ClusterBackupRecorder(
+    JobEventLoop loop, ClusterFinder finder, ServerConnectionOptions access, IArchiveWriter writer, RecorderOptions options, JobProgress progress)
+{
+    /// <summary>How long a single backup waits without progress.</summary>
+    public const long PatienceMs = 60_000;
+
+    private const string PointsTopic = "Restore points";
+    private const long QuietGapMaxMs = 10_000;
+
+    private readonly List<ShardRecorder> _shards = [];
+    private long? _rebaseRequestedAt;
+
+    /// <summary>Takes new base snapshots and adds exactly one restore point. The caller flushes the archive writer.</summary>
+    public Task<RestorePoint> RecordOnceAsync(CancellationToken stop) => RunAsync(isContinuous: false, stop);
+
+    /// <summary>
+    /// Adds restore points until the recorder is stopped. Fails only for a wrong address or login at the start, or when the archive writer fails.
+    /// </summary>
+    public Task FollowAsync(CancellationToken stop) => RunAsync(isContinuous: true, stop);
+
+    /// <summary>Requests a new base snapshot for every shard, one after the other, regardless of the size of the shard's log.</summary>
+    public void RequestRebase() => _rebaseRequestedAt = loop.NowMs;
+
+    private async Task<RestorePoint> RunAsync(bool isContinuous, CancellationToken stop)
+    {
+        var layout = await ClusterLayoutMonitor.FindFirstAsync(loop, finder, access, isContinuous ? long.MaxValue : PatienceMs, stop);
+        var run = new BackupRecorderContext(loop, access, writer, options, progress, isContinuous);
+        var cluster = new ClusterLayoutMonitor(run, finder, layout);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        try
+        {
+            progress.Begin("reading");
+            run.Watch(cluster.RunAsync(ended.Token));
+            FollowLayout(run, cluster, ended.Token);
+            if (isContinuous)
+            {
+                Resume();
+            }
+
+            return await RecordAsync(run, cluster, ended.Token);
+        }
+        finally
+        {
+            Close(ended);
+            await run.JoinAsync();
+        }
+    }
+
+    private async Task<RestorePoint> RecordAsync(BackupRecorderContext run, ClusterLayoutMonitor cluster, CancellationToken stop)
+    {
+        var points = new RestorePointQueue(run, cluster);
+        var rounds = new CheckpointRoundScheduler(run, cluster, points);
+        while (true)
+        {
+            await run.WaitForHoldAsync(stop);
+            await run.CheckTasksAsync();
+            points.Advance();
+            if (!run.IsContinuous && run.LastPoint is { } point)
+            {
+                return point;
+            }
+
+            if (loop.NowMs >= rounds.DueAt(_shards))
+            {
+                FollowLayout(run, cluster, stop);
+                WatchProgress(run, points, rounds.Obstacle);
+                if (run.LastPoint is not null && rounds.Obstacle is null)
+                {
+                    RebaseOldest();
+                }
+
+                rounds.Start(_shards);
+            }
+
+            await run.Changed.WaitAsync(rounds.DueAt(_shards) - loop.NowMs, stop);
+        }
+    }
+
+    /// <summary>Takes a new base snapshot for one shard at a time, because snapshots compete for the network and the store.</summary>
+    private void RebaseOldest()
+    {
+        if (_shards.Exists(shard => shard.IsRebasing))
+        {
+            return;
+        }
+
+        var due = _shards.Where(
+            shard => shard.Feed is { IsStreaming: true, Log: { } log } && (log.StartedAt <= _rebaseRequestedAt || log.IsWorthReplacing(options, loop.NowMs)));
+        due.MinBy(shard => shard.Feed.Log!.StartedAt)?.BeginRebase();
+    }
+
+    /// <summary>Resumes the last run's backup chains. A run that ended while it was replacing a base snapshot has left two chains for one shard; the one that restore points refer to is continued.</summary>
+    private void Resume()
+    {
+        foreach (var chain in writer.Resumable.OrderByDescending(chain => chain.FirstPointMs))
+        {
+            if (_shards.Find(shard => shard.Name == chain.Shard) is { Feed.Log: null } owner)
+            {
+                owner.Feed.Adopt(chain);
+            }
+            else
+            {
+                writer.EndChain(chain.Id);
+            }
+        }
+    }
+
+    private void FollowLayout(BackupRecorderContext run, ClusterLayoutMonitor cluster, CancellationToken stop)
+    {
+        var masters = cluster.Layout.Masters;
+        foreach (var gone in _shards.FindAll(shard => !masters.Any(master => master.Shard == shard.Name)))
+        {
+            _shards.Remove(gone);
+            gone.Dispose();
+            gone.EndChains();
+        }
+
+        foreach (var master in masters)
+        {
+            var shard = _shards.Find(known => known.Name == master.Shard);
+            if (shard is null)
+            {
+                _shards.Add(shard = new ShardRecorder(run, cluster, master.Shard, stop));
+            }
+
+            shard.Follow(master.Address);
+        }
+    }
+
+    private void WatchProgress(BackupRecorderContext run, RestorePointQueue points, string? obstacle)
+    {
+        if (run.LastPoint is null)
+        {
+            progress.TotalBytes = progress.DoneBytes + _shards.Sum(shard => shard.Feed.BytesLeft);
+        }
+
+        if (points.AwaitsLogs && !writer.IsFull)
+        {
+            run.ProgressedAt = loop.NowMs;
+        }
+
+        var stalledMs = loop.NowMs - run.ProgressedAt;
+        if (obstacle is null)
+        {
+            run.Resolve(PointsTopic);
+        }
+        else if (stalledMs > QuietGapMaxMs)
+        {
+            run.Warn(PointsTopic, $"none can be taken, because {obstacle}");
+        }
+
+        // The longer the masters may hold back replies, the rarer the attempts at a restore point, so allow time for several attempts.
+        if (!run.IsContinuous && stalledMs > PatienceMs + (3L * CheckpointRoundScheduler.HoldSpacing * options.HoldMs))
+        {
+            var detail = run.Problem is var (topic, message) ? $" {topic}: {message}." : "";
+            throw new BackupException(BackupFailureKind.Unreachable,
+                $"The backup has made no progress for {stalledMs / 1000} s, because {obstacle ?? "the masters keep changing"}.{detail}");
+        }
+    }
+
+    private void Close(CancellationTokenSource ended)
+    {
+        ended.Cancel();
+        foreach (var shard in _shards)
+        {
+            shard.Dispose();
+        }
+
+        _shards.Clear();
+    }
+}

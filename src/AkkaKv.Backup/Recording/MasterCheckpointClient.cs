@@ -1,0 +1,168 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Backup.Servers;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Recording;
+
+/// <summary>Asks one master for checkpoints and users.</summary>
+internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerConnection connection, ClusterLayoutMonitor cluster) : IDisposable
+{
+    private const long UsersIntervalMs = 2_000;
+    private const long ReadingDelayMaxMs = 2_000;
+
+    private bool _lacksCheckpoints;
+    private long _usersDueAt = long.MinValue;
+
+    public HostPort Address => connection.Address;
+
+    public async Task<Checkpoint> TakeAsync(CheckpointRound round, CheckpointBarrier? hold, CancellationToken stop)
+    {
+        if (cluster.Layout.HasCheckpoints && !_lacksCheckpoints)
+        {
+            var askedMs = run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds();
+            var mark = await connection.CallAsync(["CHECKPOINT", "MARK", $"{hold?.LengthMaxMs ?? 0}"], stop);
+            if (!mark.IsError)
+            {
+                return await CommitAsync(mark, askedMs, round, hold, stop);
+            }
+
+            // During a rolling upgrade only some masters support CHECKPOINT.
+            _lacksCheckpoints = BackupRecorderContext.IsUnknownCommand(mark.Text);
+            if (!_lacksCheckpoints)
+            {
+                throw connection.Refusal("CHECKPOINT", mark.Text);
+            }
+        }
+
+        hold?.End();
+        return await ReadOffsetAsync(round, stop);
+    }
+
+    /// <summary>Returns <paramref name="known"/> itself if the users were read recently, are unchanged, or cannot be read.</summary>
+    public async Task<IReadOnlyList<string>> ReadUsersAsync(IReadOnlyList<string> known, bool mustBeFresh, CancellationToken stop)
+    {
+        if (!mustBeFresh && run.Loop.NowMs < _usersDueAt)
+        {
+            return known;
+        }
+
+        _usersDueAt = run.Loop.NowMs + UsersIntervalMs;
+        var reply = await connection.CallAsync(["ACL", "LIST"], stop);
+        if (reply.IsError)
+        {
+            if (connection.Refusal("ACL LIST", reply.Text) is { IsTransient: true } refusal)
+            {
+                throw refusal;
+            }
+
+            run.Warn("Users", "the source refuses ACL LIST, so its users are not recorded. Grant +acl|list to include them");
+            return known;
+        }
+
+        string[] users = [.. reply.Items.Select(line => Encoding.Latin1.GetString(line.Bytes))];
+        return users.SequenceEqual(known) ? known : users;
+    }
+
+    public void Dispose() => connection.Dispose();
+
+    /// <summary>The value of a field of INFO; empty if there is none.</summary>
+    public static string FindField(string info, string name) =>
+        info.Split("\r\n").FirstOrDefault(line => line.StartsWith($"{name}:", StringComparison.Ordinal))?[(name.Length + 1)..] ?? "";
+
+    private async Task<Checkpoint> CommitAsync(RespValue mark, long askedMs, CheckpointRound round, CheckpointBarrier? hold, CancellationToken stop)
+    {
+        RequireTimely(round);
+        var answeredMs = run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds();
+        if (hold is not null)
+        {
+            hold.CountMark();
+            await hold.WaitAsync(stop);
+        }
+
+        var commit = await connection.RequireAsync(["CHECKPOINT", "COMMIT"], stop);
+        if (mark.Items is not [var id, var offset, var owned, var clock, _, var clusterId, ..] || !SlotSet.TryParse(owned.Text, out var slots))
+        {
+            throw Unreadable("CHECKPOINT");
+        }
+
+        cluster.RequireSameCluster(clusterId.Text);
+        return new Checkpoint(Address, id.Text, offset.Integer, slots, round)
+        {
+            ClockSkewMs = clock.Integer - ((askedMs + answeredMs) / 2),
+            CanHold = true,
+            WasHeld = hold is { IsComplete: true } && commit.Integer == 1,
+        };
+    }
+
+    /// <summary>Reads offset and slots atomically, in a transaction. It has no write, so CLIENT PAUSE WRITE does not block it.</summary>
+    private async Task<Checkpoint> ReadOffsetAsync(CheckpointRound round, CancellationToken stop)
+    {
+        if (!cluster.Layout.IsSharded)
+        {
+            return Parse((await connection.RequireAsync(["INFO", "replication"], stop)).Text, SlotSet.All, hasSplitSlot: false, round);
+        }
+
+        string[][] requests = [["MULTI"], ["INFO", "replication"], ["CLUSTER", "NODES"], ["EXEC"]];
+        var output = new OutputBuffer();
+        foreach (var request in requests)
+        {
+            RequestWriter.Write(output, request);
+        }
+
+        connection.Send(output);
+        var reply = RespValue.Null;
+        foreach (var request in requests)
+        {
+            reply = await connection.ReadAsync(stop);
+            if (reply.IsError)
+            {
+                throw connection.Refusal(request[0], reply.Text);
+            }
+        }
+
+        if (reply.Items is not [var info, var nodes])
+        {
+            throw Unreadable("EXEC");
+        }
+
+        // In a line of CLUSTER NODES, the third column has the flags. The slots follow the eighth column; migrating slots are in brackets.
+        var own = nodes.Text.Split('\n').Select(line => line.Trim().Split(' '))
+            .FirstOrDefault(columns => columns.Length >= 8 && columns[2].Split(',').Contains("myself"))?[8..];
+        if (own is null || !SlotSet.TryParse(string.Join(',', own.Where(range => !range.StartsWith('['))), out var slots))
+        {
+            throw Unreadable("CLUSTER NODES");
+        }
+
+        return Parse(info.Text, slots, own.Any(range => range.StartsWith('[')), round);
+    }
+
+    private Checkpoint Parse(string info, SlotSet slots, bool hasSplitSlot, CheckpointRound round)
+    {
+        RequireTimely(round);
+        if (!long.TryParse(FindField(info, "master_repl_offset"), CultureInfo.InvariantCulture, out var offset))
+        {
+            throw Unreadable("INFO");
+        }
+
+        if (FindField(info, "role") != "master")
+        {
+            throw new BackupException(BackupFailureKind.Unreachable, $"{Address} is no longer a master");
+        }
+
+        return new Checkpoint(Address, FindField(info, "master_replid"), offset, slots, round) { HasSplitSlot = hasSplitSlot };
+    }
+
+    /// <summary>
+    /// A checkpoint is dated when it is requested. If the master answers much later, writes and flushes from after that date would be restored with it.
+    /// </summary>
+    private void RequireTimely(CheckpointRound round)
+    {
+        if (run.Loop.NowMs - round.StartedAt > ReadingDelayMaxMs)
+        {
+            throw new BackupException(BackupFailureKind.Unreachable, $"{Address} has taken more than {ReadingDelayMaxMs / 1000} s to report its offset");
+        }
+    }
+
+    private BackupException Unreadable(string command) => new(BackupFailureKind.Other, $"{Address} has sent an unexpected reply to {command}");
+}

@@ -1,0 +1,56 @@
+using AkkaKv.Persistence.Rdb;
+
+namespace AkkaKv.Backup.Replay;
+
+/// <summary>Passes a snapshot or a log to its parser in small chunks, between which the event loop does its other work.</summary>
+internal static class ChunkedParserInput
+{
+    private const int SliceBytes = 64 * 1024;
+
+    /// <summary>
+    /// Calls <paramref name="take"/> for each slice and then <paramref name="complete"/>. Their errors are reported under <paramref name="name"/>.
+    /// </summary>
+    public static async Task ReadAsync(
+        string name, IAsyncEnumerable<ReadOnlyMemory<byte>> pieces, Func<ReadOnlyMemory<byte>, ValueTask> take, Action complete, CancellationToken stop)
+    {
+        // Read on after an error: if a checksum then fails, that is the real cause, and its message names the exact file.
+        BackupException? problem = null;
+        await foreach (var piece in pieces)
+        {
+            try
+            {
+                for (var at = 0; at < piece.Length && problem is null; at += SliceBytes)
+                {
+                    stop.ThrowIfCancellationRequested();
+                    await take(piece.Slice(at, Math.Min(SliceBytes, piece.Length - at)));
+                    await Task.Yield();
+                }
+            }
+            catch (Exception e) when (Explain(name, e) is { } explained)
+            {
+                problem = explained;
+            }
+        }
+
+        if (problem is not null)
+        {
+            throw problem;
+        }
+
+        try
+        {
+            complete();
+        }
+        catch (Exception e) when (Explain(name, e) is { } explained)
+        {
+            throw explained;
+        }
+    }
+
+    private static BackupException? Explain(string name, Exception e) => e switch
+    {
+        RdbFormatException { IsUnsupported: true } or NotSupportedException => new(BackupFailureKind.Other, $"{name} cannot be restored: {e.Message}"),
+        RdbFormatException or InvalidDataException => new(BackupFailureKind.Damaged, $"{name} is damaged: {e.Message}"),
+        _ => null,
+    };
+}

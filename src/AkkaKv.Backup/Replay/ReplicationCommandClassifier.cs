@@ -1,0 +1,108 @@
+using System.Text;
+using AkkaKv.Commands.Table;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Backup.Replay;
+
+/// <summary>Classifies the commands of a replication stream.</summary>
+internal static class ReplicationCommandClassifier
+{
+    public static CommandRow RowOf(in Arguments command)
+    {
+        var row = CommandTable.Default.FindForCall(command) ?? throw Unsupported(command);
+        return row.AcceptsCount(command.Count) ? row : throw Unsupported(command);
+    }
+
+    /// <summary>Whether the command is Redis's SFLUSH, which has no row in our command table.</summary>
+    public static bool IsSlotFlush(in Arguments command) => Ascii.EqualsIgnoreCase(command[0], "SFLUSH"u8);
+
+    public static NotSupportedException Unsupported(in Arguments command) =>
+        new($"it has the command {IncompatibleKey.Quote(command[0])}, which AkkaKv cannot replay");
+
+    /// <summary>Whether a command writes keys. PFCOUNT counts, because it is propagated when it has stored its result in the value.</summary>
+    public static bool WritesKeys(CommandRow row) => row.Keys.Count > 0 && (row.Has(CommandFlags.Write) || row.Name == "pfcount");
+
+    /// <summary>For a command that treats each key by itself, the number of arguments per key; otherwise 0.</summary>
+    public static int ArgumentsPerKey(CommandRow row) => row.Name switch
+    {
+        "del" or "unlink" => 1,
+        "mset" or "msetnx" or "msetex" => 2,
+        _ => row is { Module: not null, Routing.To: RoutingTarget.SplitKeys, Keys: [{ Find: KeyRange range }] } ? range.Step : 0,
+    };
+
+    public static bool IsWritten(KeySpec spec) => !spec.Flags.StartsWith("RO", StringComparison.Ordinal);
+
+    public static void FindKeys(CommandRow row, in Arguments command, List<(int Position, KeySpec Spec)> keys)
+    {
+        keys.Clear();
+        if (row.OnlyKeyAt > 0)
+        {
+            keys.Add((row.OnlyKeyAt, row.Keys[0]));
+        }
+        else if (!KeyExtraction.TryFind(row, command, keys) || keys.Count == 0)
+        {
+            throw Unsupported(command);
+        }
+    }
+
+    /// <summary>The position of the argument in which MOVE or COPY names another database; otherwise 0.</summary>
+    public static int DatabaseArgument(CommandRow row, in Arguments command)
+    {
+        for (var i = command.Count - 2; i >= 3 && row.Name == "copy"; i--)
+        {
+            if (Ascii.EqualsIgnoreCase(command[i], "DB"u8))
+            {
+                return i + 1;
+            }
+        }
+
+        return row.Name == "move" ? 2 : 0;
+    }
+
+    /// <summary>The argument position of a RESTORE payload whose checksum is zero, as in Redis's atomic slot migration; otherwise 0.</summary>
+    public static int PayloadWithoutChecksum(CommandRow row, in Arguments command) =>
+        row.Name is "restore" or "restore-asking" && command[3] is [.., 0, 0, 0, 0, 0, 0, 0, 0] ? 3 : 0;
+
+    /// <summary>The argument position of JUSTID in an XCLAIM that has it before FORCE, as only the slot migrations of Redis and Valkey write it; otherwise 0. Those servers then drop the pending id of a deleted entry, which AkkaKv does only without JUSTID.</summary>
+    public static int ForeignJustId(CommandRow row, in Arguments command) =>
+        command.Count == 12 && row.Name == "xclaim" && command[10].SequenceEqual("JUSTID"u8) ? 10 : 0;
+
+    /// <summary>Whether the command is a SORT whose patterns read keys that the command does not name.</summary>
+    public static bool ReadsByPattern(CommandRow row, in Arguments command)
+    {
+        for (var i = 2; i + 1 < command.Count && row.Name == "sort"; i++)
+        {
+            if ((Ascii.EqualsIgnoreCase(command[i], "BY"u8) || Ascii.EqualsIgnoreCase(command[i], "GET"u8)) && command[i + 1].Contains((byte)'*'))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    public static int Number(ReadOnlySpan<byte> argument, int max = int.MaxValue) =>
+        DecimalNumber.TryParse(argument, out var number) && number >= 0 && number <= max
+            ? (int)number
+            : throw new InvalidDataException("a database or slot number is out of range");
+
+    public static SlotRange Range(ReadOnlySpan<byte> first, ReadOnlySpan<byte> last)
+    {
+        var end = Number(last, KeySlot.Count - 1);
+        return new SlotRange(Number(first, end), end);
+    }
+
+    /// <summary>Parses pairs of arguments as slot ranges, starting at the given argument position.</summary>
+    public static SlotSet Ranges(in Arguments command, int from)
+    {
+        var ranges = new List<SlotRange>();
+        for (var i = from; i + 1 < command.Count; i += 2)
+        {
+            ranges.Add(Range(command[i], command[i + 1]));
+        }
+
+        return new SlotSet(ranges);
+    }
+}

@@ -1,0 +1,237 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Targets;
+using AkkaKv.Commands.Search;
+
+namespace AkkaKv.Backup.Replay;
+
+/// <summary>Brings a target from one restore point to another. Slots whose replication history is unbroken are updated from the log; all others are cleared and rebuilt from snapshot and log.</summary>
+internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader archive, IReplayTarget target, JobProgress progress)
+{
+    /// <summary>The stream states at the positions that earlier calls have reached.</summary>
+    private readonly Dictionary<(string ChainId, long Offset), ReplayStreamState> _states = [];
+
+    /// <summary>The key selection for each shard position that was verified, with the input keys that the verification found.</summary>
+    private readonly Dictionary<ShardPosition, KeySelection> _checked = [];
+    private readonly HashSet<string> _reportedLosses = [];
+    private FunctionLibrarySet? _sentLibraries;
+    private IndexDefinitionSet? _sentIndexes;
+
+    /// <summary>Only keys that match this glob are written, and no functions or search indexes. The target must limit its clearing in the same way.</summary>
+    public byte[]? Match { get; init; }
+
+    /// <summary>Whether to keep the target's function libraries that the restore point does not have.</summary>
+    public bool KeepsOtherFunctions { get; init; }
+
+    /// <summary>Reads everything that a restore point needs, and writes nothing. Returns the point's functions and search indexes.</summary>
+    public async Task<(FunctionLibrarySet Libraries, IndexDefinitionSet Indexes)> CheckAsync(RestorePoint point, VerifyingTarget check, CancellationToken stop)
+    {
+        foreach (var shard in point.Shards)
+        {
+            await BuildAsync(check, shard, _checked[shard] = new KeySelection(shard.Slots, Match), stop);
+        }
+
+        var indexes = await FindIndexesAsync(point, stop);
+        _reportedLosses.UnionWith(indexes.Losses);
+        return (await FindLibrariesAsync(point, stop), indexes);
+    }
+
+    /// <summary>Advances the target from the restore point <paramref name="from"/> (null: an empty target) to <paramref name="to"/>, and commits.</summary>
+    public async Task AdvanceAsync(RestorePoint? from, RestorePoint to, CancellationToken stop)
+    {
+        var stale = SlotSet.All;
+        if (from is not null)
+        {
+            foreach (var shard in to.Shards)
+            {
+                stale = stale.Except(await ContinueAsync(from, shard, stop));
+            }
+
+            var held = stale.Intersect(SlotsOf(from));
+            if (!held.IsEmpty)
+            {
+                await target.ClearAsync(held, null, stop);
+            }
+        }
+
+        await FillAsync(to, stale.Intersect(SlotsOf(to)), stop);
+    }
+
+    /// <summary>Writes a restore point's keys into the given empty slots, and commits them with the point's functions and search indexes.</summary>
+    public async Task FillAsync(RestorePoint point, SlotSet slots, CancellationToken stop)
+    {
+        // A shard that has lost keys may also have lost functions and search indexes.
+        if (!slots.IsEmpty)
+        {
+            (_sentLibraries, _sentIndexes) = (null, null);
+        }
+
+        while (true)
+        {
+            foreach (var part in point.Shards.Select(shard => shard with { Slots = shard.Slots.Intersect(slots) }).Where(part => !part.Slots.IsEmpty))
+            {
+                await BuildAsync(target, part, _checked.GetValueOrDefault(part) ?? new KeySelection(part.Slots, Match), stop);
+            }
+
+            await SendLibrariesAsync(point, stop);
+            await SendIndexesAsync(point, stop);
+            var lost = await target.CommitAsync(stop);
+            if (lost.IsEmpty)
+            {
+                break;
+            }
+
+            (slots, _sentLibraries, _sentIndexes) = (lost, null, null);
+            loop.Log.Warning("The target may have lost writes. {0} slots are written again", slots.Count);
+            await target.ClearAsync(slots, null, stop);
+        }
+
+        foreach (var passed in _states.Keys.Except(point.Shards.Select(shard => (shard.ChainId, shard.Offset))).ToList())
+        {
+            _states.Remove(passed);
+        }
+    }
+
+    private static SlotSet SlotsOf(RestorePoint point) => new(point.Shards.SelectMany(shard => shard.Slots.Ranges));
+
+    /// <summary>Replays the log for the slots whose replication history is unbroken since the earlier restore point, and returns those slots.</summary>
+    private async Task<SlotSet> ContinueAsync(RestorePoint from, ShardPosition to, CancellationToken stop)
+    {
+        if (await LogReplayPlan.FindAsync(archive, from, to, stop) is not { } path)
+        {
+            return SlotSet.None;
+        }
+
+        var slots = to.Slots.Intersect(path.Start.Slots);
+        var writer = new SelectedKeyWriter(target, new KeySelection(slots, Match), new SwapDbMap([]));
+        var log = new LogReplay(writer, await FindStateAsync(path.Start, stop), progress);
+        foreach (var (chainId, start, end) in path.Steps)
+        {
+            await log.RunAsync(NameOfLog(chainId), archive.ReadLogAsync(chainId, start, end, stop), stop);
+        }
+
+        if (log.HasFlushed)
+        {
+            _sentIndexes = null;
+        }
+
+        return Conclude(to, log) ? slots : SlotSet.None;
+    }
+
+    private async Task BuildAsync(IReplayTarget into, ShardPosition shard, KeySelection selection, CancellationToken stop)
+    {
+        var chain = await archive.FindChainAsync(shard.ChainId, stop);
+        var check = into as VerifyingTarget;
+        var (doneBytes, counts) = (progress.DoneBytes, check?.Counts ?? default);
+        if (await TryBuildAsync(into, chain, shard, selection, stop))
+        {
+            return;
+        }
+
+        await new KeyDependencyFinder(selection).RunAsync(NameOfLog(chain.Id), archive.ReadLogAsync(chain.Id, chain.BaseOffset, shard.Offset, stop), stop);
+        await into.ClearAsync(selection.Slots, null, stop);
+        progress.DoneBytes = doneBytes;
+        check?.Counts = counts;
+        if (!await TryBuildAsync(into, chain, shard, selection, stop))
+        {
+            throw new BackupException(BackupFailureKind.Damaged, $"{NameOfLog(chain.Id)} is damaged: it has a SWAPDB that the archive does not list");
+        }
+    }
+
+    private async Task<bool> TryBuildAsync(IReplayTarget into, BackupChain chain, ShardPosition shard, KeySelection selection, CancellationToken stop)
+    {
+        var writer = new SelectedKeyWriter(into, selection, new SwapDbMap(chain.Events.Where(it => it.Offset >= chain.BaseOffset && it.Offset < shard.Offset)));
+        using var snapshot = new BaseSnapshotReplay(loop, writer);
+        var log = new LogReplay(writer, await snapshot.RunAsync(archive.NameOfBase(chain.Id), archive.ReadBaseAsync(chain.Id, stop), progress, stop), progress);
+        if (shard.Offset > chain.BaseOffset)
+        {
+            await log.RunAsync(NameOfLog(chain.Id), archive.ReadLogAsync(chain.Id, chain.BaseOffset, shard.Offset, stop), stop);
+        }
+
+        await writer.RemoveInputsAsync(SlotSet.All, stop);
+        return Conclude(shard, log);
+    }
+
+    /// <summary>Finishes a log replay, and returns whether the replay has reached the shard position.</summary>
+    private bool Conclude(ShardPosition position, LogReplay log)
+    {
+        if (!log.IsStuck)
+        {
+            _states[(position.ChainId, position.Offset)] = log.State;
+        }
+
+        return !log.IsStuck;
+    }
+
+    private async ValueTask<ReplayStreamState> FindStateAsync(ShardPosition position, CancellationToken stop)
+    {
+        // After a restart, the selected database, functions and search indexes can only be found by reading the snapshot and its log.
+        if (!_states.ContainsKey((position.ChainId, position.Offset)))
+        {
+            await BuildAsync(target, position, new KeySelection(SlotSet.None, null), stop);
+        }
+
+        return _states[(position.ChainId, position.Offset)];
+    }
+
+    private async Task<FunctionLibrarySet> FindLibrariesAsync(RestorePoint point, CancellationToken stop)
+    {
+        var libraries = FunctionLibrarySet.Empty;
+        foreach (var shard in point.Shards)
+        {
+            libraries = libraries.Union((await FindStateAsync(shard, stop)).Libraries);
+        }
+
+        return libraries;
+    }
+
+    private async Task SendLibrariesAsync(RestorePoint point, CancellationToken stop)
+    {
+        if (Match is not null)
+        {
+            return;
+        }
+
+        var libraries = await FindLibrariesAsync(point, stop);
+        if (!libraries.IsSameAs(_sentLibraries))
+        {
+            await target.BroadcastAsync(libraries.ToCommand(KeepsOtherFunctions), stop);
+        }
+
+        _sentLibraries = libraries;
+    }
+
+    /// <summary>Ignores shards without slots: they receive no index changes, so they may still have an index that was dropped.</summary>
+    private async Task<IndexDefinitionSet> FindIndexesAsync(RestorePoint point, CancellationToken stop)
+    {
+        var indexes = IndexDefinitionSet.Empty;
+        foreach (var shard in point.Shards.Where(shard => !shard.Slots.IsEmpty))
+        {
+            indexes = indexes.Union((await FindStateAsync(shard, stop)).Indexes);
+        }
+
+        return indexes;
+    }
+
+    private async Task SendIndexesAsync(RestorePoint point, CancellationToken stop)
+    {
+        if (Match is not null)
+        {
+            return;
+        }
+
+        var indexes = await FindIndexesAsync(point, stop);
+        foreach (var loss in indexes.Losses.Where(_reportedLosses.Add))
+        {
+            loop.Log.Warning("{0}", loss);
+        }
+
+        if (_sentIndexes is null || indexes.ChangesFrom(_sentIndexes).Count > 0)
+        {
+            await target.SetIndexesAsync(indexes, stop);
+        }
+
+        _sentIndexes = indexes;
+    }
+
+    private string NameOfLog(string chainId) => $"The log that follows {archive.NameOfBase(chainId)}";
+}

@@ -1,9 +1,0 @@
-using AkkaKv.Commands.Search;
-
-namespace AkkaKv.Backup.Replay;
-
-/// <summary>The state that is needed to continue replaying a replication stream at some offset.</summary>
-/// <param name="Database">The selected database.</param>
-/// <param name="Libraries">The shard's functions.</param>
-/// <param name="Indexes">The shard's search indexes.</param>
-internal readonly record struct StreamState(int Database, FunctionLibrarySet Libraries, IndexSet Indexes);

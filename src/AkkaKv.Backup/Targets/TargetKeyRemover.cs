@@ -1,0 +1,82 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Backup.Targets;
+
+/// <summary>Removes a target's keys, except the marker keys of a restore or copy.</summary>
+internal sealed class TargetKeyRemover(TargetMasters masters, TargetOwnership claim, BatchSender sender)
+{
+    public async Task RunAsync(SlotSet slots, int? database, byte[]? glob, bool mayFlush, CancellationToken stop)
+    {
+        if (mayFlush)
+        {
+            await FlushAsync(database, stop);
+        }
+
+        // After a flush, this scan finds only keys that escaped it through a slot move.
+        while (!slots.IsEmpty)
+        {
+            TargetShard? shard = null;
+            await claim.RetryAsync(() => (shard = masters.OwnerOf(slots.Ranges[0].First)).RefreshFactsAsync(stop), stop);
+            foreach (var used in shard!.Facts.UsedDatabases.Where(used => database is null || used == database))
+            {
+                await SweepAsync(shard, used, slots, glob, stop);
+            }
+
+            await claim.CheckAsync(stop);
+            if (masters.Shards.Contains(shard))
+            {
+                slots = slots.Except(shard.Slots);
+            }
+        }
+    }
+
+    private Task FlushAsync(int? database, CancellationToken stop) => claim.RunEverywhereAsync(
+        shard => database >= shard.Facts.Databases ? new() : new ShardTransaction().With(database ?? 0, database is null ? "FLUSHALL" : "FLUSHDB", "ASYNC"),
+        stop);
+
+    /// <summary>
+    /// Scans one shard's database and removes the selected keys. Ends early if the connection is replaced, because a cursor is valid only for one master and
+    /// its slots.
+    /// </summary>
+    private async Task SweepAsync(TargetShard shard, int database, SlotSet slots, byte[]? glob, CancellationToken stop)
+    {
+        var batch = new CommandBatch();
+        var cursor = "0";
+        do
+        {
+            RespValue? page = null;
+            await claim.RetryAsync(async () => page = masters.Shards.Contains(shard) ? await ScanAsync(shard, database, cursor, glob, stop) : null, stop);
+            if (page is null)
+            {
+                return;
+            }
+
+            cursor = page[0].Text;
+            foreach (var key in page[1].Items.Where(key => slots.Has(KeySlot.Of(key.Bytes))))
+            {
+                batch.AddRemoval(database, key.Bytes);
+            }
+
+            await sender.ApplyAsync(batch, stop);
+        }
+        while (cursor != "0");
+    }
+
+    private static async Task<RespValue> ScanAsync(TargetShard shard, int database, string cursor, byte[]? glob, CancellationToken stop)
+    {
+        var requests = new OutputBuffer();
+        string[] words = ["SCAN", cursor, "COUNT", "2000", "MATCH"];
+        RequestWriter.Write(requests, "SELECT", database.ToString(CultureInfo.InvariantCulture));
+        RequestWriter.Write(requests, new OwnedArguments([.. words.Select(Encoding.ASCII.GetBytes), glob ?? "*"u8.ToArray()]).View);
+        RequestWriter.Write(requests, "SELECT", "0");
+        shard.Connection.Send(requests);
+        await shard.ReadAsync("SELECT", stop);
+        var page = await shard.ReadAsync("SCAN", stop);
+        await shard.ReadAsync("SELECT", stop);
+        await shard.CheckRoleAsync(stop);
+        return page;
+    }
+}

@@ -1,0 +1,100 @@
+using AkkaKv.Slots;
+
+namespace AkkaKv.Commands.Cluster;
+
+/// <summary>
+/// Tracks the foreign slots whose owner provably has the keys, so that the local copies may be deleted. Proof comes only from a move that this node saw both in
+/// progress and finished, or from the source of an import. A map that merely names another owner proves nothing: the keys may come from a backup, and the map
+/// from sentinels that lost their state.
+/// </summary>
+internal sealed class ForeignSlotDeletionTracker
+{
+    private readonly SlotKeyOrigin[] _origins = new SlotKeyOrigin[KeySlot.Count];
+
+    private enum SlotKeyOrigin : byte
+    {
+        /// <summary>The slot's local keys are of unknown origin and may be the only copy.</summary>
+        Unknown,
+
+        /// <summary>The slot's keys were copied from or to another shard, and may be part of an import that can still complete.</summary>
+        Copied,
+
+        /// <summary>The slot's owner has the keys, and no move needs the local copies.</summary>
+        Obsolete,
+    }
+
+    /// <summary>Whether the keys of a slot may be deleted.</summary>
+    public bool AllowsRemoval(int slot) => _origins[slot] == SlotKeyOrigin.Obsolete;
+
+    /// <summary>Whether the keys of a slot may exist nowhere else.</summary>
+    public bool MayBeOnlyCopy(int slot) => _origins[slot] == SlotKeyOrigin.Unknown;
+
+    /// <summary>Updates, for a new slot map, which slots' keys may be deleted. A map whose version is not newer invalidates all evidence gathered so far.</summary>
+    /// <param name="shard">The name of this node's shard.</param>
+    /// <param name="before">The last map that this process knew; null: none.</param>
+    /// <param name="after">The new slot map.</param>
+    /// <param name="isEmpty">Whether this node has no key of a slot.</param>
+    public void Learn(string shard, SlotMap? before, SlotMap after, Func<int, bool> isEmpty)
+    {
+        if (after.Version <= before?.Version)
+        {
+            Forget();
+            return;
+        }
+
+        IReadOnlyList<SlotMove> known = before?.Moves ?? [];
+        foreach (SlotMove ended in known.Except(after.Moves).Where(move => move.From == shard || move.To == shard))
+        {
+            foreach (int slot in SlotsOf(ended))
+            {
+                bool isProven = ended.From == shard
+                    ? after.OwnerOf(slot) == ended.To && after.IsHandedOver(slot) && after.SinceOf(slot) > before!.Version
+                    : after.OwnerOf(slot) == ended.From && after.SinceOf(slot) == before!.SinceOf(slot) && !MayBeOnlyCopy(slot);
+                _origins[slot] = isProven ? SlotKeyOrigin.Obsolete : SlotKeyOrigin.Unknown;
+            }
+        }
+
+        foreach (int slot in after.Moves.Except(known).Where(move => move.To == shard).SelectMany(SlotsOf))
+        {
+            _origins[slot] = !MayBeOnlyCopy(slot) || isEmpty(slot) ? SlotKeyOrigin.Copied : SlotKeyOrigin.Unknown;
+        }
+
+        foreach (SlotRange owned in after.RangesOf(shard))
+        {
+            _origins.AsSpan(owned.First, owned.Count).Clear();
+        }
+    }
+
+    /// <summary>Allows removal of these slots' keys, because the source of a slot move resends them from the start or an operator requested the removal.</summary>
+    public void Allow(IEnumerable<int> slots)
+    {
+        foreach (int slot in slots)
+        {
+            _origins[slot] = SlotKeyOrigin.Obsolete;
+        }
+    }
+
+    /// <summary>Withdraws the permission to delete a slot's keys, because new keys may arrive that the slot's owner is not known to have.</summary>
+    public void Revoke(int slot)
+    {
+        if (AllowsRemoval(slot))
+        {
+            _origins[slot] = SlotKeyOrigin.Copied;
+        }
+    }
+
+    /// <summary>Records that an import begins into the move's slots, which are empty.</summary>
+    public void BeginImport(SlotMove move)
+    {
+        foreach (int slot in SlotsOf(move))
+        {
+            _origins[slot] = SlotKeyOrigin.Copied;
+        }
+    }
+
+    /// <summary>Withdraws all permissions to delete keys of other shards' slots, because a data set of unknown origin has been loaded.</summary>
+    public void Forget() => Array.Clear(_origins);
+
+    /// <summary>Enumerates the slot numbers of a move.</summary>
+    public static IEnumerable<int> SlotsOf(SlotMove move) => move.Slots.SelectMany(range => Enumerable.Range(range.First, range.Count));
+}

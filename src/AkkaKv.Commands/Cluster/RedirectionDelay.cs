@@ -1,0 +1,43 @@
+using AkkaKv.Commands.Execution;
+
+namespace AkkaKv.Commands.Cluster;
+
+/// <summary>
+/// Holds requests briefly while a node cannot redirect them: it has just started, or it has handed over its role and the sentinels have not announced the new
+/// master yet.
+/// </summary>
+/// <remarks>
+/// Client libraries follow a redirection at once and fetch the slot map. A successor that has not taken over would redirect them back, and they treat a map
+/// that contradicts the redirection as an error.
+/// </remarks>
+internal sealed class RedirectionDelay(CommandEngine engine)
+{
+    /// <summary>
+    /// The longest time that a request waits for a redirection. A cluster view that takes longer may never arrive, and client libraries give up after about
+    /// five seconds.
+    /// </summary>
+    private const long WaitMaxMs = 2_000;
+
+    private long? _unsettledSince;
+    private bool _isHolding;
+
+    /// <summary>Whether a request that would get this error waits instead, as <see cref="Sessions.BlockedBySlotMove"/>.</summary>
+    public bool Holds(ReadOnlySpan<byte> error) => _isHolding && SlotOwnershipCheck.IsRedirection(error);
+
+    /// <summary>
+    /// Rechecks whether redirections must be held, after a change of role or cluster view and periodically. <see cref="BlockedSessions.ResumeReady"/> then
+    /// resumes the released requests.
+    /// </summary>
+    public void Update(long nowMs)
+    {
+        bool isUnsettled = engine.Cluster is { Bootstrap: null, ShardName.Length: > 0 } cluster
+            && (!cluster.IsKnown || (engine.Replication.IsReplica && cluster.View.Find(cluster.ShardName)?.Master.Id == cluster.Self.Id));
+        _unsettledSince = isUnsettled ? _unsettledSince ?? nowMs : null;
+        bool wasHolding = _isHolding;
+        _isHolding = nowMs - _unsettledSince is >= 0 and < WaitMaxMs;
+        if (wasHolding && !_isHolding)
+        {
+            engine.Waiting.SlotsDecided();
+        }
+    }
+}

@@ -1,0 +1,149 @@
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Commands.Cluster;
+
+/// <summary>The target's side of slot moves: starts, completes and ends imports, one at a time.</summary>
+internal sealed class SlotImportCoordinator(CommandEngine engine)
+{
+    /// <summary>The last import that exceeded maxmemory, and the limit at that time.</summary>
+    private (SlotImport Import, long MaxMemory)? _tooLarge;
+
+    private long _lastIdOfFormerRole;
+
+    /// <summary>Records a change between master and replica, after which older connections may not begin an import.</summary>
+    public void RoleChanged() => _lastIdOfFormerRole = engine.Sessions.LastId;
+
+    /// <summary>Starts an import on this connection. Returns an error if it cannot start yet, or null.</summary>
+    public string? Begin(ClientSession session, string moveId)
+    {
+        ClusterState cluster = engine.Cluster!;
+        if (cluster.View.Map?.Moves.FirstOrDefault(move => move.Id == moveId && move.To == cluster.ShardName) is not { } move)
+        {
+            return "TRYAGAIN This node has not heard yet that slots come to it";
+        }
+
+        // The source master may have abandoned this connection and delivered the keys on another one, which this node forgets when its role changes. Restarting the import would remove those keys.
+        if (session.Id <= _lastIdOfFormerRole)
+        {
+            return "ERR This node has changed its role since the connection was made";
+        }
+
+        // Sources of earlier releases start over after an error, and each attempt would fill the memory again.
+        if (_tooLarge is { } failed && failed.Import.Move == move && failed.MaxMemory == engine.Settings.MaxMemory)
+        {
+            return failed.Import.Failure;
+        }
+
+        if (cluster.Import is { } former)
+        {
+            if (former.Move != move)
+            {
+                return "TRYAGAIN This node is importing the slots of another move";
+            }
+
+            if (former.SessionId > session.Id)
+            {
+                return "ERR A newer connection imports these slots";
+            }
+
+            if (former.Session is { } source && source != session)
+            {
+                engine.Closing.Abort(source, "a newer connection took over the slot import");
+            }
+
+            Discard(former);
+            session.Import = null;
+        }
+
+        ForeignSlotKeys foreign = engine.ForeignKeys;
+        List<int> occupied = [.. ForeignSlotDeletionTracker.SlotsOf(move).Where(slot => foreign.CountOf(slot) > 0)];
+        if (occupied.Count > 0)
+        {
+            return engine.Slots.DiscardKeys(occupied) ?? "TRYAGAIN What is left here of these slots is removed first";
+        }
+
+        session.Import = new SlotImport(move, session);
+        if (cluster.View.Map.RangesOf(cluster.ShardName).Count == 0)
+        {
+            engine.ShardSettings.ResetImportMode(session);
+        }
+
+        cluster.SetImport(session.Import);
+        foreign.Proofs.BeginImport(move);
+        foreign.RequestRecheck();
+        return null;
+    }
+
+    /// <summary>Marks the import as complete. Returns an error if keys are missing, or null.</summary>
+    public string? Complete(ClientSession session, string moveId)
+    {
+        if (session.Import is not { IsBroken: false } import || import.Move.Id != moveId || engine.Cluster!.Import != import)
+        {
+            return "ERR The keys of these slots are not all here";
+        }
+
+        import.IsComplete = true;
+        engine.Cluster.SetImport(import);
+        return null;
+    }
+
+    /// <summary>
+    /// Discards an incomplete import when the source disconnects. A complete one is kept, because this shard may become the owner at any moment.
+    /// </summary>
+    public void SourceDisconnected(SlotImport import)
+    {
+        import.Session = null;
+        if (engine.Cluster?.Import == import && !import.IsComplete)
+        {
+            Discard(import);
+        }
+    }
+
+    /// <summary>Aborts an unfinished import to free memory for this shard's own clients when no key can be evicted. Returns whether there was one.</summary>
+    public bool FailForLackOfMemory()
+    {
+        if (engine.Cluster?.Import is not { IsComplete: false } import)
+        {
+            return false;
+        }
+
+        long limit = engine.Settings.MaxMemory;
+        import.Failure = $"OOM The slots do not fit into the target's maxmemory of {limit} bytes; raise it or move fewer slots";
+        _tooLarge = (import, limit);
+        engine.Server.Log(3, $"The import of slots {import.Move} has failed: they do not fit into maxmemory ({limit} bytes). The source keeps them. "
+            + $"Raise maxmemory or move fewer slots");
+        Discard(import);
+        return true;
+    }
+
+    /// <summary>Marks the import as broken after a command without key arguments has removed keys.</summary>
+    public void KeysRemoved()
+    {
+        if (engine.Cluster?.Import is { } import)
+        {
+            import.IsBroken = true;
+        }
+    }
+
+    /// <summary>Ends the current slot import, if any, and keeps the imported keys.</summary>
+    public void End()
+    {
+        if (engine.Cluster?.Import is not { } import)
+        {
+            return;
+        }
+
+        engine.Cluster.SetImport(null);
+
+        // The import's connection must not become an ordinary client: writes still in flight could arrive after another attempt has imported the slots, and be
+        // applied twice.
+        import.Failure ??= "ERR The import of these slots has ended";
+    }
+
+    private void Discard(SlotImport import)
+    {
+        End();
+        engine.ForeignKeys.Discard(ForeignSlotDeletionTracker.SlotsOf(import.Move));
+    }
+}

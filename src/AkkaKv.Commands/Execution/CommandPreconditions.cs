@@ -1,0 +1,293 @@
+using System.Globalization;
+using System.Runtime.CompilerServices;
+using System.Text;
+using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Cluster;
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>
+/// The checks that every command passes before it runs, in the order of processCommand in Redis 7.0's server.c. Each check (gate) reads only the command's
+/// flags and the session and server state, and fails with one well-known error.
+/// </summary>
+internal sealed class CommandPreconditions
+{
+    private const int HugeRequest = 1024 * 1024;
+
+    private const CommandFlags Changing = CommandFlags.Write | CommandFlags.MayReplicate;
+
+    private const CommandFlags AboutData = Changing | CommandFlags.ReadOnly;
+
+    private readonly CommandEngine _engine;
+
+    private readonly CommandRow _debugRow;
+
+    private readonly SlotOwnershipCheck _slots;
+
+    public CommandPreconditions(CommandEngine engine)
+    {
+        _engine = engine;
+        _debugRow = engine.Table.Find("debug"u8)!;
+        _slots = new SlotOwnershipCheck(engine);
+    }
+
+    /// <summary>Runs the checks that precede a command. Returns the error of the first check that fails; empty if all pass.</summary>
+    public ReadOnlySpan<byte> Check(ClientSession session, CommandRow row, in Arguments request, long nowMs)
+    {
+        ServerSettings settings = _engine.Settings;
+        IReplicationControl replication = _engine.Replication;
+        if (row == _debugRow && !settings.DebugCommand.Allows(session))
+        {
+            return ErrorText.DebugNotAllowed;
+        }
+
+        // EXEC is checked with the flags of its queued commands.
+        CommandFlags any = FlagsOf(row, request);
+        CommandFlags common = any;
+        if (row.Has(CommandFlags.NeverQueued) && session.Transaction is { Commands.Count: > 0 } transaction && row == _engine.ExecRow)
+        {
+            any |= transaction.AnyFlags;
+            common &= transaction.CommonFlags;
+        }
+
+        bool fromMaster = session.Kind == SessionKind.Master;
+        if (fromMaster && IsAdministration(row) && !_engine.ShardSettings.Has(row))
+        {
+            return ErrorText.NotFromMaster;
+        }
+
+        ReadOnlySpan<byte> closed = CheckUser(session, row, request);
+        if (!closed.IsEmpty)
+        {
+            return closed;
+        }
+
+        if (_engine.Cluster is { } cluster && !fromMaster && session.Import is null)
+        {
+            closed = _slots.Check(cluster, session, row, request, any);
+            if (!closed.IsEmpty)
+            {
+                return closed;
+            }
+
+            if (cluster.SettingsWait is { IsOn: true } wait && wait.Refuses(_engine, session, row, any))
+            {
+                return ClusterSettingsWait.Error;
+            }
+        }
+
+        if (session.TakesRedirects && MasterFor(session, any) is { } master)
+        {
+            return Encoding.UTF8.GetBytes(master);
+        }
+
+        // Any command may trigger eviction. Queueing in a transaction takes memory too.
+        if (settings.MaxMemory > 0 && !_engine.MemoryLimit.Enforce(nowMs, session.Output.Length) && !fromMaster
+            && ((any & CommandFlags.DenyOom) != 0 || (session.Transaction is not null && !row.Has(CommandFlags.NeverQueued)))
+            && !ImportMarkerKeys.PassesMemoryLimit(session, row, request))
+        {
+            return ErrorText.OutOfMemory;
+        }
+
+        if (session.Import?.Failure is { } failure)
+        {
+            return Encoding.UTF8.GetBytes(failure);
+        }
+
+        // If the operating system would refuse the memory, reject the command before it changes anything.
+        if ((any & CommandFlags.DenyOom) != 0
+            && (_engine.Store.IsShortOfMemory || (request.RawLength >= HugeRequest && !_engine.Store.CanTake(request.RawLength))))
+        {
+            return ErrorText.NoMemory;
+        }
+
+        bool needsDisk = !fromMaster && ((any & CommandFlags.Write) != 0 || row == _engine.PingRow);
+        if (needsDisk && _engine.Server.RefusesWrites && !replication.IsReplica)
+        {
+            return ErrorText.SavingFails;
+        }
+
+        if (needsDisk && _engine.Server.AofWriteError is { } aofError && !replication.IsReplica)
+        {
+            return Encoding.UTF8.GetBytes(aofError);
+        }
+
+        if (session.IsRouted && replication.IsReplica && IsForMaster(row))
+        {
+            return ErrorText.ReadOnly;
+        }
+
+        if (session.IsRouted && replication.IsFenced && IsForShard(row))
+        {
+            return ErrorText.Fenced;
+        }
+
+        if (_engine.Shard.Refusal is { } refusal && !fromMaster && (any & AboutData) != 0)
+        {
+            return refusal;
+        }
+
+        if (_engine.Shard.WriteRefusal is { } writeRefusal && !fromMaster && (any & Changing) != 0)
+        {
+            return writeRefusal;
+        }
+
+        if ((any & CommandFlags.Write) != 0 && !fromMaster)
+        {
+            if (replication.IsReplica)
+            {
+                // A failover in progress may still be aborted, so writes wait for its outcome.
+                if (settings.ReplicaReadOnly && !replication.IsFailingOver && !_engine.SuccessorForwarder.CanForward(session, row))
+                {
+                    session.WantedMaster = true;
+                    return ErrorText.ReadOnly;
+                }
+            }
+            else if (replication.IsFenced)
+            {
+                return ErrorText.Fenced;
+            }
+            else if (settings.MinReplicasToWrite > 0 && settings.MinReplicasMaxLagSeconds > 0
+                && replication.CountReplicasWithin(settings.MinReplicasMaxLagSeconds) < settings.MinReplicasToWrite)
+            {
+                return ErrorText.NoReplicas;
+            }
+        }
+
+        if (session.IsSubscribed && session.Reply.RespVersion == 2 && !row.Has(CommandFlags.SubscribedContext))
+        {
+            return Encoding.Latin1.GetBytes(
+                $"ERR Can't execute '{row.FullName}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
+        }
+
+        if (!settings.ReplicaServeStaleData && !fromMaster && (common & CommandFlags.Stale) == 0
+            && replication.IsReplica && !replication.IsMasterLinkUp)
+        {
+            return ErrorText.MasterDown;
+        }
+
+        if ((common & CommandFlags.Loading) == 0 && !fromMaster && _engine.Server.Loading is not null)
+        {
+            return ErrorText.Loading;
+        }
+
+        // Redis counts a monitor as a kind of replica.
+        if ((session.Kind == SessionKind.Replica || session.IsMonitor) && (any & (CommandFlags.Write | CommandFlags.ReadOnly | CommandFlags.MayReplicate)) != 0)
+        {
+            return "ERR Replica can't interact with the keyspace"u8;
+        }
+
+        return default;
+    }
+
+    /// <summary>The authentication, transaction and ACL checks. They depend only on the client, so they apply even while a script blocks the server.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public ReadOnlySpan<byte> CheckUser(ClientSession session, CommandRow row, in Arguments request)
+    {
+        bool fromMaster = session.Kind == SessionKind.Master;
+        if (!session.IsAuthenticated && !fromMaster && _engine.MustAuthenticate(session) && !row.Has(CommandFlags.NoAuth))
+        {
+            return ErrorText.NoAuth;
+        }
+
+        if (session.Transaction is not null && row.Has(CommandFlags.NoMulti))
+        {
+            return ErrorText.NotInTransaction;
+        }
+
+        // For a user with all permissions, this comparison is the whole ACL check.
+        if (session.Account is { HasAllPermissions: false } && !fromMaster)
+        {
+            AclDenial denial = _engine.CheckAccess(session, row, request, session.Transaction is null ? AclRequestOrigin.TopLevel : AclRequestOrigin.Transaction);
+            if (!denial.IsAllowed)
+            {
+                return AclText.Bytes(denial.Error(row));
+            }
+        }
+
+        return default;
+    }
+
+    /// <summary>
+    /// Whether a command is administrative and so not allowed in the replication stream. SHUTDOWN, REPLICAOF or DEBUG there come from an impostor or a faulty
+    /// master. REPLCONF is allowed because it requests confirmations, and so are the slot migration commands of Redis and Valkey, which are ignored.
+    /// </summary>
+    private static bool IsAdministration(CommandRow row) =>
+        row.Has(CommandFlags.Admin) && !row.Has(CommandFlags.Write) && row.Name is not ("replconf" or "syncslots" or "setslot");
+
+    /// <summary>
+    /// Whether a routed command must run on a master; only connection-level commands need not. Until the router learns of a role change, a replica would serve
+    /// stale reads and publish to no subscribers.
+    /// </summary>
+    private bool IsForMaster(CommandRow row) =>
+        row == _engine.ExecRow || row.Name is "wait" or "waitaof"
+            || ((row.AllCategories & (AclCategories.Connection | AclCategories.Transaction)) == 0 && !row.Has(CommandFlags.SubscribedContext));
+
+    /// <summary>
+    /// The REDIRECT error for a client with CLIENT CAPA redirect; null if this server answers. During a failover commands wait instead, because it may be
+    /// aborted.
+    /// </summary>
+    private string? MasterFor(ClientSession session, CommandFlags flags)
+    {
+        IReplicationControl replication = _engine.Replication;
+        bool needsMaster = (flags & (session.ReadsReplicas ? CommandFlags.Write : CommandFlags.Write | CommandFlags.ReadOnly)) != 0;
+        return needsMaster && _engine.Cluster is null && session is { Kind: SessionKind.Normal, IsRouted: false, IsFromFormerTerm: false }
+            && replication is { IsReplica: true, IsFailingOver: false } && replication.GetFacts().Master is { } master
+            ? string.Create(CultureInfo.InvariantCulture, $"REDIRECT {master.Host}:{master.Port}")
+            : null;
+    }
+
+    /// <summary>The effective flags of a request. A command that runs a script takes them from the script's declared flags.</summary>
+    public CommandFlags FlagsOf(CommandRow row, in Arguments request) =>
+        row.Has(CommandFlags.RunsScript) ? _engine.Scripts.FlagsOf(row, request) : row.FlagsAt(_engine.Settings.RedisVersion);
+
+    /// <summary>Whether CLIENT PAUSE or a failover holds the command back.</summary>
+    public bool IsHeldBack(ClientSession session, CommandRow row, in Arguments request, long nowMs)
+    {
+        if (!_engine.Pause.IsActive(nowMs) || session.Kind != SessionKind.Normal)
+        {
+            return false;
+        }
+
+        return _engine.Pause.HoldsAllCommands(nowMs)
+            || MayChange(session, row, request)
+            || (_engine.Shard.ReadsWait && (FlagsWithTransaction(session, row, request) & AboutData) != 0);
+    }
+
+    /// <summary>Whether the command may change a key whose value is on the way to another server.</summary>
+    public bool IsHeldBackByMigration(ClientSession session, CommandRow row, in Arguments request) =>
+        session.Kind == SessionKind.Normal && MayChange(session, row, request) && _engine.MigratingKeys.HoldsBack(session, row, request);
+
+    /// <summary>Whether the command has to wait until it is decided which shard has the slots of its keys.</summary>
+    public bool IsHeldBackByMove(ClientSession session, CommandRow row, in Arguments request) =>
+        _engine.Cluster is { HoldsAny: true } cluster && session is { Kind: SessionKind.Normal, Import: null }
+        && _slots.IsHeld(cluster, session, row, request, FlagsWithTransaction(session, row, request));
+
+    /// <summary>
+    /// Whether the command must be forwarded to the new master: it writes, or its client expects to read the master's data. A transaction is forwarded whole at
+    /// EXEC.
+    /// </summary>
+    public bool IsForSuccessor(ClientSession session, CommandRow row, in Arguments request) =>
+        session is { Kind: SessionKind.Normal, Import: null } && _engine.Replication.IsReplica && _engine.Settings.ReplicaReadOnly
+            && (session.Transaction is null || row == _engine.ExecRow)
+        && (session.IsFromFormerTerm ? row.MayRevealData : (FlagsWithTransaction(session, row, request) & CommandFlags.Write) != 0);
+
+    /// <summary>Whether the command is replicated to all nodes of the shard when sent through a router. A pause then delays it like a write.</summary>
+    private bool IsForShard(CommandRow row) => _engine.ShardSettings.Has(row) || _engine.Scripts.Shared.Has(row);
+
+    private bool MayChange(ClientSession session, CommandRow row, in Arguments request)
+    {
+        return (session.IsRouted && IsForShard(row)) || (FlagsWithTransaction(session, row, request) & Changing) != 0;
+    }
+
+    private CommandFlags FlagsWithTransaction(ClientSession session, CommandRow row, in Arguments request)
+    {
+        CommandFlags any = FlagsOf(row, request);
+        return row == _engine.ExecRow && session.Transaction is { } transaction ? any | transaction.AnyFlags : any;
+    }
+}

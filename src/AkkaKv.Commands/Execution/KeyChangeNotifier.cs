@@ -1,0 +1,117 @@
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Keyspace;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>
+/// Reports changed keys to everything that depends on them: WATCH, blocked clients, client-side caches, search indexes, MIGRATE and slot imports.
+/// </summary>
+public sealed class KeyChangeNotifier(CommandEngine engine)
+{
+    /// <summary>Whether <see cref="AnnounceOverwrite"/> may publish something, so that a command must know what it replaces.</summary>
+    internal bool AnnouncesOverwrites => (engine.Settings.NotifyKeyspaceEvents & (KeyspaceEvents.Overwritten | KeyspaceEvents.TypeChanged)) != 0;
+
+    /// <summary>Notifies watchers, blocked clients and caches that a key was changed or removed. The session is null for expiry and eviction.</summary>
+    internal void KeyChanged(ClientSession? by, Database database, ReadOnlySpan<byte> key)
+    {
+        engine.WatchedKeys.Touch(database, key);
+        engine.MigratingKeys.Touch(database, key);
+        engine.AwaitedKeys.Signal(database, key);
+        if (engine.Indexes.Updates.IsWatching && database.Index == 0)
+        {
+            engine.Indexes.Updates.Note(key);
+        }
+
+        if (by is not null && engine.Replication.IsReplica)
+        {
+            engine.Expiry.OfReplica.KeyChanged(by, database, key);
+            if (engine.Cluster is not null)
+            {
+                engine.ForeignKeys.ChangedByMaster(database, key);
+            }
+        }
+
+        // A key that is being imported from another shard is invisible, so no cache needs invalidating.
+        if (engine.Tracking.ClientCount > 0 && engine.IsForeign(key))
+        {
+            return;
+        }
+
+        // A script's changes are attributed to its caller.
+        engine.Tracking.Invalidate(by is null ? null : engine.Scripts.Running.Caller ?? by, key);
+    }
+
+    /// <summary>Reports that all keys of a database are about to be removed, or exchanged for those of <paramref name="replacement"/>.</summary>
+    internal void AllKeysChanged(Database database, Database? replacement, long nowMs)
+    {
+        engine.WatchedKeys.TouchAll(database, replacement, nowMs);
+        engine.MigratingKeys.TouchAll(database);
+        engine.Slots.Imports.KeysRemoved();
+        engine.Indexes.AllKeysChanged(database);
+    }
+
+    /// <summary>Applies notify-keyspace-events: turns on or off the events for new keys and for keys replaced by a STORE command.</summary>
+    internal void WatchNewKeys()
+    {
+        bool isWanted = (engine.Settings.NotifyKeyspaceEvents & KeyspaceEvents.NewKey) != 0;
+        for (int i = 0; i < engine.Store.DatabaseCount; i++)
+        {
+            engine.Store[i].KeyAdded -= AnnounceNewKey;
+            if (isWanted)
+            {
+                engine.Store[i].KeyAdded += AnnounceNewKey;
+            }
+
+            engine.Store[i].KeyReplaced -= AnnounceOverwrite;
+            if (AnnouncesOverwrites)
+            {
+                engine.Store[i].KeyReplaced += AnnounceOverwrite;
+            }
+        }
+    }
+
+    /// <summary>Publishes <c>overwritten</c> and <c>type_changed</c> for a key whose value, of type <paramref name="before"/>, was just replaced.</summary>
+    internal void AnnounceOverwrite(Database database, ReadOnlySpan<byte> key, DataType before)
+    {
+        KeyspaceEvents wanted = engine.Settings.NotifyKeyspaceEvents;
+        if ((wanted & KeyspaceEvents.Overwritten) != 0)
+        {
+            engine.PubSub.PublishKeyspaceEvent(wanted, "overwritten"u8, key, database.Index);
+        }
+
+        if ((wanted & KeyspaceEvents.TypeChanged) != 0 && database.Find(key).Type != before)
+        {
+            engine.PubSub.PublishKeyspaceEvent(wanted, "type_changed"u8, key, database.Index);
+        }
+    }
+
+    private void AnnounceNewKey(Database database, ReadOnlySpan<byte> key) =>
+        engine.PubSub.PublishKeyspaceEvent(engine.Settings.NotifyKeyspaceEvents, "new"u8, key, database.Index);
+
+    /// <summary>Reports that the whole data set is about to be replaced by a full resynchronisation. Called outside of any command.</summary>
+    public void DataReplaced(long nowMs)
+    {
+        for (int i = 0; i < engine.Store.DatabaseCount; i++)
+        {
+            AllKeysChanged(engine.Store[i], replacement: null, nowMs);
+        }
+
+        engine.Expiry.OfReplica.Clear();
+        engine.ForeignKeys.Proofs.Forget();
+        engine.ForeignKeys.RequestRecheck();
+        engine.Tracking.InvalidateAll();
+    }
+
+    /// <summary>Serves sessions blocked on keys after a full resynchronisation has been loaded.</summary>
+    public void DataLoaded(long nowMs)
+    {
+        for (int i = 0; i < engine.Store.DatabaseCount; i++)
+        {
+            engine.AwaitedKeys.SignalAll(engine.Store[i]);
+        }
+
+        engine.ServeAwaitedKeys(nowMs);
+        engine.Waiting.ResumeReady(nowMs);
+    }
+}

@@ -1,0 +1,155 @@
+using System.Text;
+using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.Hashes;
+
+/// <summary>HSETEX's condition on the existence of the key or the fields.</summary>
+internal enum ExistenceCondition
+{
+    /// <summary>HSETEX has no existence condition.</summary>
+    Any,
+
+    /// <summary>NX or FNX: the key or the fields must not exist.</summary>
+    Absent,
+
+    /// <summary>XX or FXX: the key or the fields must exist.</summary>
+    Present,
+}
+
+/// <summary>The arguments of HSETEX and HGETEX after the key: options and FIELDS n …, in any order.</summary>
+internal struct HashFieldCommandOptions
+{
+    public const string FieldsTwice = "ERR FIELDS keyword specified multiple times";
+    public const string NoFields = "ERR missing FIELDS argument";
+    public const string TooFewFields = "ERR wrong number of arguments";
+
+    /// <summary>The argument index of the first field.</summary>
+    public int First { get; private set; }
+
+    /// <summary>The argument index after the last field or value.</summary>
+    public int End { get; private set; }
+
+    /// <summary>The fields' expiry time in Unix milliseconds, or <see cref="Database.NoExpiry"/> if none was given.</summary>
+    public long ExpireAtMs { get; private set; }
+
+    /// <summary>HSETEX's KEEPTTL: the fields keep their expiry times.</summary>
+    public bool KeepsExpiry { get; private set; }
+
+    /// <summary>HGETEX's PERSIST: the fields lose their expiry times.</summary>
+    public bool Persists { get; private set; }
+
+    /// <summary>The condition on the key's existence, from Valkey's NX or XX.</summary>
+    public ExistenceCondition OfKey { get; private set; }
+
+    /// <summary>FNX and FXX, which must hold for all fields.</summary>
+    public ExistenceCondition OfFields { get; private set; }
+
+    /// <summary>The error for an unknown option. Redis quotes it up to its first zero byte.</summary>
+    public static string Unknown(ReadOnlySpan<byte> word)
+    {
+        int end = word.IndexOf((byte)0);
+        return "ERR unknown argument: " + Encoding.Latin1.GetString(end < 0 ? word : word[..end]);
+    }
+
+    /// <summary>Reads the options of HSETEX (<paramref name="forSet"/>) or HGETEX. On failure the error is written and false returned.</summary>
+    public static bool TryRead(CommandContext context, bool forSet, out HashFieldCommandOptions options)
+    {
+        options = new HashFieldCommandOptions { ExpireAtMs = Database.NoExpiry };
+        for (int i = 2; i < context.Args.Count; i++)
+        {
+            if (!(context.IsWord(i, "FIELDS"u8) ? options.TryReadFields(context, ref i, step: forSet ? 2 : 1) : options.TryReadOption(context, ref i, forSet)))
+            {
+                return false;
+            }
+        }
+
+        return options.First != 0 || Refuse(context, NoFields);
+    }
+
+    private static bool Refuse(CommandContext context, string error)
+    {
+        context.Reply.Error(error);
+        return false;
+    }
+
+    private bool TryReadFields(CommandContext context, ref int i, int step)
+    {
+        if (First != 0)
+        {
+            return Refuse(context, FieldsTwice);
+        }
+
+        if (i + 1 == context.Args.Count)
+        {
+            context.WrongArgumentCount();
+            return false;
+        }
+
+        if (!DecimalNumber.TryParse(context.Args[i + 1], out long count) || count is < 1 or > int.MaxValue)
+        {
+            return Refuse(context, "ERR invalid number of fields");
+        }
+
+        First = i + 2;
+        if (count * step > context.Args.Count - First)
+        {
+            return Refuse(context, TooFewFields);
+        }
+
+        End = First + ((int)count * step);
+        i = End - 1;
+        return true;
+    }
+
+    private bool TryReadOption(CommandContext context, ref int i, bool forSet)
+    {
+        if (forSet && (context.IsWord(i, "FNX"u8) || context.IsWord(i, "FXX"u8)))
+        {
+            bool isFirst = OfFields == ExistenceCondition.Any;
+            OfFields = context.IsWord(i, "FNX"u8) ? ExistenceCondition.Absent : ExistenceCondition.Present;
+            return isFirst || Refuse(context, "ERR Only one of FXX or FNX arguments can be specified");
+        }
+
+        if (forSet && (context.IsWord(i, "NX"u8) || context.IsWord(i, "XX"u8)))
+        {
+            bool isFirst = OfKey == ExistenceCondition.Any;
+            OfKey = context.IsWord(i, "NX"u8) ? ExistenceCondition.Absent : ExistenceCondition.Present;
+            return isFirst || Refuse(context, "ERR Only one of XX or NX arguments can be specified");
+        }
+
+        return TryReadExpiry(context, ref i, forSet);
+    }
+
+    private bool TryReadExpiry(CommandContext context, ref int i, bool forSet)
+    {
+        bool inSeconds = context.IsWord(i, "EX"u8) || context.IsWord(i, "EXAT"u8);
+        bool absolute = context.IsWord(i, "EXAT"u8) || context.IsWord(i, "PXAT"u8);
+        bool isTime = inSeconds || absolute || context.IsWord(i, "PX"u8);
+        if (!isTime && !context.IsWord(i, forSet ? "KEEPTTL"u8 : "PERSIST"u8))
+        {
+            return Refuse(context, Unknown(context.Args[i]));
+        }
+
+        // Valkey lets a client repeat an option, and propagates the repetition. The last occurrence wins.
+        if ((ExpireAtMs != Database.NoExpiry || KeepsExpiry || Persists) && !context.IsReplicated)
+        {
+            return Refuse(context, $"ERR Only one of EX, PX, EXAT, PXAT or {(forSet ? "KEEPTTL" : "PERSIST")} arguments can be specified");
+        }
+
+        if (!isTime)
+        {
+            (KeepsExpiry, Persists) = (forSet, !forSet);
+            return true;
+        }
+
+        if (++i == context.Args.Count)
+        {
+            return Refuse(context, "ERR missing expire time");
+        }
+
+        bool isValid = FieldExpiryArgument.TryRead(context, i, inSeconds, absolute, out long expireAtMs);
+        ExpireAtMs = expireAtMs;
+        return isValid;
+    }
+}

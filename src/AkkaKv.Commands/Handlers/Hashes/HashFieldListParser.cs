@@ -1,0 +1,41 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.Hashes;
+
+/// <summary>Parses FIELDS n field… at a fixed argument position at the end of a command.</summary>
+internal static class HashFieldListParser
+{
+    /// <summary>The error for a count that is not an integer or is below 1, except in the HEXPIRE family.</summary>
+    public const string NoCount = "ERR Number of fields must be a positive integer";
+
+    /// <summary>Parses FIELDS and the count. On failure, writes the error and returns false.</summary>
+    /// <param name="context">The running hash command.</param>
+    /// <param name="at">The argument index of FIELDS.</param>
+    /// <param name="noCount">The error for a count that is not an integer or is below 1.</param>
+    /// <param name="first">The argument index of the first field.</param>
+    public static bool TryRead(CommandContext context, int at, string noCount, out int first)
+    {
+        first = at + 2;
+
+        // Valkey accepts any word instead of FIELDS, and propagates that word.
+        if (!context.IsWord(at, "FIELDS"u8) && !context.IsReplicated)
+        {
+            context.Reply.Error("ERR Mandatory argument FIELDS is missing or not at the right position"u8);
+            return false;
+        }
+
+        if (!DecimalNumber.TryParse(context.Args[at + 1], out long count) || count < 1)
+        {
+            context.Reply.Error(noCount);
+            return false;
+        }
+
+        if (count != context.Args.Count - first)
+        {
+            context.Reply.Error("ERR The `numfields` parameter must match the number of arguments"u8);
+            return false;
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,54 @@
+using AkkaKv.Keyspace.Values.Streams;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.Streams;
+
+/// <summary>A stream command's list of entry ids, given as IDS count id….</summary>
+/// <param name="First">The argument index of the first entry id.</param>
+/// <param name="Count">The number of entry ids in the list.</param>
+internal readonly record struct StreamIdListArgument(int First, int Count)
+{
+    /// <summary>
+    /// Parses the count after IDS at <paramref name="index"/>, and advances the index to the last id. On failure one of the errors is written.
+    /// </summary>
+    public static bool TryRead(CommandContext context, ref int index, long countMax, ReadOnlySpan<byte> badCount, ReadOnlySpan<byte> tooFewIds, out StreamIdListArgument ids)
+    {
+        ids = default;
+        if (!DecimalNumber.TryParse(context.Args[index + 1], out long count) || count < 1 || count > countMax)
+        {
+            context.Reply.Error(badCount);
+            return false;
+        }
+
+        if (count > context.Args.Count - index - 2)
+        {
+            context.Reply.Error(tooFewIds);
+            return false;
+        }
+
+        ids = new StreamIdListArgument(index + 2, (int)count);
+        index += 1 + ids.Count;
+        return true;
+    }
+
+    /// <summary>Whether all ids are valid. If not, the error is written.</summary>
+    public bool TryCheck(CommandContext context)
+    {
+        for (int i = First; i < First + Count; i++)
+        {
+            if (!context.TryReadId(i, out _))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>The entry id at a position in the list. Call <see cref="TryCheck"/> first.</summary>
+    public StreamId At(CommandContext context, int number)
+    {
+        StreamIdText.TryParse(context.Args[First + number], isStrict: true, 0, out StreamId id, out _);
+        return id;
+    }
+}

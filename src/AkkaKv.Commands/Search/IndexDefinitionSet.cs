@@ -1,0 +1,138 @@
+using System.Collections.Immutable;
+using System.Text;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Persistence.Rdb.Indexes;
+using AkkaKv.Protocol;
+using AkkaKv.Search;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Commands.Search;
+
+/// <summary>An immutable set of index definitions and aliases, independent of any server, as read from a file or updated by a replication stream.</summary>
+public sealed class IndexDefinitionSet
+{
+    private const int LossesMax = 100;
+
+    private readonly ImmutableSortedDictionary<string, IndexDefinition> _indexes;
+    private readonly ImmutableSortedDictionary<string, string> _aliases;
+
+    private IndexDefinitionSet(
+        ImmutableSortedDictionary<string, IndexDefinition> indexes, ImmutableSortedDictionary<string, string> aliases, ImmutableList<string> losses) =>
+        (_indexes, _aliases, Losses) = (indexes, aliases, losses);
+
+    /// <summary>The set with no search indexes.</summary>
+    public static IndexDefinitionSet Empty { get; } =
+        new(ImmutableSortedDictionary.Create<string, IndexDefinition>(StringComparer.Ordinal),
+            ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal), []);
+
+    /// <summary>The number of search indexes in the set.</summary>
+    public int Count => _indexes.Count;
+
+    /// <summary>A message for each definition or command from another server that could not be applied, up to a hundred.</summary>
+    public ImmutableList<string> Losses { get; }
+
+    /// <summary>
+    /// The FT.CREATE and FT.ALIASADD requests that define the set's indexes, as in <see cref="IndexCatalog.GetDefinitionRequests"/>. Equal sets have equal
+    /// requests.
+    /// </summary>
+    public IReadOnlyList<byte[][]> Requests => field ??= ChangesFrom(Empty);
+
+    internal IEnumerable<IndexDefinition> Definitions => _indexes.Values;
+
+    /// <summary>The indexes of an RDB file. An unsupported Redis definition becomes one of the <see cref="Losses"/>.</summary>
+    /// <exception cref="NotSupportedException">
+    /// An index definition written by AkkaKv is not supported, so a later release wrote it. Leaving it out would lose an acknowledged write.
+    /// </exception>
+    public static IndexDefinitionSet Of(SavedIndexes saved)
+    {
+        IndexDefinitionSet set = saved.Losses.Aggregate(Empty, (all, loss) => all.WithLoss(loss));
+        try
+        {
+            return saved.Requests.Select(request => new OwnedArguments(request))
+                .Aggregate(set, (all, request) => saved.AreForeign ? all.After(request.View) : all.Apply(request.View));
+        }
+        catch (SearchException e)
+        {
+            throw new NotSupportedException($"a search index cannot be loaded by this version: {e.Message}");
+        }
+    }
+
+    /// <summary>Builds an index set from requests such as those in <see cref="Requests"/>.</summary>
+    /// <exception cref="SearchException">A request that defines an index or alias is rejected.</exception>
+    public static IndexDefinitionSet Of(IEnumerable<byte[][]> requests) => requests.Aggregate(Empty, (all, request) => all.Apply(new OwnedArguments(request).View));
+
+    /// <summary>The index set after a search command that a master has executed. An unsupported command is recorded in <see cref="Losses"/>.</summary>
+    public IndexDefinitionSet After(in Arguments command)
+    {
+        try
+        {
+            return Apply(command);
+        }
+        catch (SearchException e)
+        {
+            return WithLoss(ReplicatedSearchCommands.DescribeLoss(command, e.Message));
+        }
+    }
+
+    /// <summary>Merges two index sets. If both have an index or alias of the same name, this set's is kept.</summary>
+    public IndexDefinitionSet Union(IndexDefinitionSet other)
+    {
+        ImmutableSortedDictionary<string, IndexDefinition> indexes = _indexes.AddRange(other._indexes.Where(index => !Has(index.Key)));
+        IEnumerable<KeyValuePair<string, string>> aliases = other._aliases.Where(alias => !Has(alias.Key) && indexes.ContainsKey(alias.Value));
+        return other.Losses.Aggregate(new IndexDefinitionSet(indexes, _aliases.AddRange(aliases), Losses), (all, loss) => all.WithLoss(loss));
+    }
+
+    /// <summary>The requests that turn another index set into this set. Indexes that are equal in both are untouched.</summary>
+    public List<byte[][]> ChangesFrom(IndexDefinitionSet before)
+    {
+        HashSet<string> kept = [.. Definitions.Where(before.HasEqual).Select(index => index.Name)];
+        return
+        [
+            .. before._aliases.Where(alias => kept.Contains(alias.Value) && !_aliases.Contains(alias)).Select(alias => Request("FT.ALIASDEL", alias.Key)),
+            .. before._indexes.Keys.Except(kept).Select(name => Request("FT.DROPINDEX", name)),
+            .. _indexes.Where(index => !kept.Contains(index.Key)).Select(index => DefinitionWriter.ToArguments(index.Value)),
+            .. _aliases.Where(alias => !kept.Contains(alias.Value) || !before._aliases.Contains(alias))
+                .Select(alias => Request("FT.ALIASADD", alias.Key, alias.Value)),
+        ];
+    }
+
+    /// <summary>One repeatable command that gives a server the set's indexes, without rebuilding those that the server already has.</summary>
+    public OwnedArguments ToCommand(bool keepsOthers) =>
+        new("FT._RESTORE"u8.ToArray(), IndexPayload.Create(Requests), (keepsOthers ? "REPLACE"u8 : "FLUSH"u8).ToArray());
+
+    private static byte[][] Request(params string[] words) => [.. words.Select(Encoding.Latin1.GetBytes)];
+
+    private bool Has(string name) => _indexes.ContainsKey(name) || _aliases.ContainsKey(name);
+
+    private bool HasEqual(IndexDefinition index) =>
+        _indexes.TryGetValue(index.Name, out IndexDefinition? own) && (ReferenceEquals(own, index) || IndexCatalog.AreEqual(own, index));
+
+    private IndexDefinitionSet Apply(in Arguments command)
+    {
+        string name = command.Count > 1 ? Encoding.Latin1.GetString(command[1]) : "";
+        string index = _aliases.GetValueOrDefault(name, name);
+        return Encoding.Latin1.GetString(command[0]).TrimStart('_').ToUpperInvariant() switch
+        {
+            "FT.CREATE" or "FT._CREATEIFNX" when command.Count > 1 => Has(name) ? this : With(DefinitionParser.Parse(command)),
+            "FT.ALTER" or "FT._ALTERIFNX" => With(DefinitionParser.Alter(Find(index), command)),
+            "FT.DROPINDEX" or "FT._DROPINDEXIFX" or "FT.DROP" or "FT._DROPIFX" =>
+                new(_indexes.Remove(index), _aliases.RemoveRange(_aliases.Where(alias => alias.Value == index).Select(alias => alias.Key)), Losses),
+            "FT.ALIASADD" or "FT._ALIASADDIFNX" or "FT.ALIASUPDATE" when command.Count == 3 => WithAlias(name, Encoding.Latin1.GetString(command[2])),
+            "FT.ALIASDEL" or "FT._ALIASDELIFX" => new(_indexes, _aliases.Remove(name), Losses),
+            _ => throw new SearchException(ReplicatedSearchCommands.NotServed),
+        };
+    }
+
+    private IndexDefinition Find(string name) =>
+        _indexes.GetValueOrDefault(name) ?? throw new SearchException($"Unknown index name {IncompatibleKey.Quote(Encoding.Latin1.GetBytes(name))}");
+
+    /// <summary>Adds an index definition without SKIPINITIALSCAN, because a server that gets the definition after the keys must index them all.</summary>
+    private IndexDefinitionSet With(IndexDefinition definition) => new(_indexes.SetItem(definition.Name, definition with { SkipsInitialScan = false }), _aliases, Losses);
+
+    private IndexDefinitionSet WithAlias(string alias, string index) =>
+        _indexes.ContainsKey(alias)
+            ? throw new SearchException("Alias conflicts with an existing index name")
+            : new(_indexes, _aliases.SetItem(alias, Find(index).Name), Losses);
+
+    private IndexDefinitionSet WithLoss(string loss) => Losses.Count >= LossesMax || Losses.Contains(loss) ? this : new(_indexes, _aliases, Losses.Add(loss));
+}

@@ -1,0 +1,55 @@
+using System.Text;
+using AkkaKv.Commands.Handlers.Strings;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Table;
+
+/// <summary>How a request uses its keys, where that depends on its other arguments.</summary>
+internal static class RequestKeyAccessFlags
+{
+    /// <summary>The flags of a specification as they hold for this request: SET reads with GET only, BITFIELD writes only with SET or INCRBY.</summary>
+    public static string For(CommandRow row, KeySpec spec, in Arguments request) => row.Name switch
+    {
+        "set" => HasWord(request, 3, "GET"u8) ? "RW access update"
+            : StringOptions.TryParseSet(request, out StringOptions options) && options.ComparedArgument != 0 ? "RW update" : "OW update",
+        "delex" => request.Count > 2 ? "RW delete" : "RM delete",
+        "bitfield" => OnlyGets(request) ? "RO access" : "RW access update",
+        _ => spec.Flags,
+    };
+
+    /// <summary>Whether BITFIELD has only read operations. An unrecognised operation counts as a write.</summary>
+    private static bool OnlyGets(in Arguments request)
+    {
+        for (int i = 2; i < request.Count; i++)
+        {
+            int behind = request.Count - i - 1;
+            if (Ascii.EqualsIgnoreCase(request[i], "GET"u8) && behind >= 2)
+            {
+                i += 2;
+            }
+            else if (Ascii.EqualsIgnoreCase(request[i], "OVERFLOW"u8) && behind >= 1)
+            {
+                i++;
+            }
+            else
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static bool HasWord(in Arguments request, int from, ReadOnlySpan<byte> word)
+    {
+        for (int i = from; i < request.Count; i++)
+        {
+            if (Ascii.EqualsIgnoreCase(request[i], word))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

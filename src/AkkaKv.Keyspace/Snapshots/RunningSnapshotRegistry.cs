@@ -1,0 +1,63 @@
+using System.Numerics;
+using System.Runtime.CompilerServices;
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+
+namespace AkkaKv.Keyspace.Snapshots;
+
+/// <summary>The snapshots that are iterating over one database. Each is assigned one bit in every entry, which records whether it has visited that entry; see <see cref="DatabaseSnapshot"/>.</summary>
+internal sealed class RunningSnapshotRegistry(NativeHeap heap, KeyHasher hasher)
+{
+    /// <summary>The most snapshots that can run at once: one for each bit of an entry's mark byte.</summary>
+    public const int Max = 8;
+
+    private readonly DatabaseSnapshot?[] _walking = new DatabaseSnapshot?[Max];
+    private byte _used;
+
+    /// <summary>Whether one of the entries' per-snapshot bits is unused, so that another snapshot can begin.</summary>
+    public bool HasFree => _used != byte.MaxValue;
+
+    /// <summary>Registers a snapshot and returns its bit. All existing entries count as unvisited; later entries are not part of it.</summary>
+    public byte Add(DatabaseSnapshot snapshot)
+    {
+        if (!HasFree)
+        {
+            throw new InvalidOperationException($"There can be no more than {Max} snapshots at once.");
+        }
+
+        var number = BitOperations.TrailingZeroCount(~(uint)_used);
+        var bit = (byte)(1 << number);
+        _walking[number] = snapshot;
+        _used |= bit;
+        heap.EntryMarks ^= bit;
+        return bit;
+    }
+
+    /// <summary>Releases the bit of a snapshot that has visited all entries.</summary>
+    public void Remove(byte bit)
+    {
+        _walking[BitOperations.TrailingZeroCount(bit)] = null;
+        _used &= (byte)~bit;
+    }
+
+    /// <summary>Call before an entry is changed or removed: hands it to the snapshots that have not seen it.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void BeforeChange(EntryBlock entry)
+    {
+        if (entry.SnapshotMarks != heap.EntryMarks)
+        {
+            HandOver(entry);
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void HandOver(EntryBlock entry)
+    {
+        // Mark the entry as visited after each snapshot's copy, so that no snapshot gets the entry twice if the next copy runs out of memory and the change is abandoned.
+        for (var unseen = (uint)(entry.SnapshotMarks ^ heap.EntryMarks); unseen != 0; unseen &= unseen - 1)
+        {
+            _walking[BitOperations.TrailingZeroCount(unseen)]!.Keep(entry, hasher);
+            entry.SnapshotMarks ^= (byte)(unseen & (0 - unseen));
+        }
+    }
+}

@@ -1,9 +1,0 @@
-namespace AkkaKv.Keyspace;
-
-/// <summary>How the native memory of a store is laid out, in bytes.</summary>
-/// <param name="Used">Bytes of the blocks in use, with the allocator's rounding and headers.</param>
-/// <param name="Active">Pages and large blocks that are at least partly in use. The excess over <paramref name="Used"/> is fragmentation.</param>
-/// <param name="Resident">Active bytes, plus free pages kept for reuse.</param>
-/// <param name="Reserved">All memory mapped from the operating system. The excess over <paramref name="Resident"/> is not backed by physical memory.</param>
-/// <param name="Large">Bytes of the blocks too large for a page; included in all other memory figures.</param>
-public readonly record struct StoreMemory(long Used, long Active, long Resident, long Reserved, long Large);

@@ -1,0 +1,147 @@
+using System.Runtime.CompilerServices;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>The binary form of a JSON value: one tag byte, then its content. It exists only in memory; files have Redis's forms.</summary>
+/// <remarks>
+/// A <i>packed</i> value is one run of bytes without addresses. A packed array holds its elements one after the other, and a packed object its names and values
+/// in turn. A stored container of more than <see cref="PackedMax"/> bytes is a <see cref="JsonTable"/> instead, which has a <i>cell</i> of
+/// <see cref="CellSize"/> bytes for each child. A cell holds a short packed value itself, or the address of a block with a longer one (a <i>box</i>), or the
+/// address of another table. So reading or changing one field touches at most <see cref="PackedMax"/> bytes, whatever the size of the document.
+/// </remarks>
+internal static unsafe class JsonBinaryFormat
+{
+    /// <summary>The largest JSON array or object that is stored packed, in bytes.</summary>
+    public const int PackedMax = 4096;
+
+    /// <summary>Bytes of a cell: a tag and a 64-bit number or address.</summary>
+    public const int CellSize = 9;
+
+    /// <summary>A tag byte up to this value marks a short JSON string and is its length.</summary>
+    public const byte ShortStringMax = 0x7F;
+
+    /// <summary>Tag bytes from this value on encode the JSON integers 0 to <see cref="SmallIntegerMax"/>.</summary>
+    public const byte SmallInteger = 0x80;
+    public const int SmallIntegerMax = 63;
+
+    public const byte Null = 0xC0;
+    public const byte False = 0xC1;
+    public const byte True = 0xC2;
+
+    /// <summary>The tag in the name and value cells of a member that was removed from a JSON table.</summary>
+    public const byte Vacant = 0xC3;
+    public const byte Int16 = 0xC4;
+    public const byte Int32 = 0xC5;
+    public const byte Int64 = 0xC6;
+    public const byte UInt64 = 0xC7;
+    public const byte Float32 = 0xC8;
+    public const byte Float64 = 0xC9;
+
+    // The tags for boxes and tables occur only in cells, never inside packed JSON values.
+    public const byte Box = 0xCA;
+    public const byte ArrayTable = 0xCB;
+    public const byte ObjectTable = 0xCC;
+
+    /// <summary>
+    /// The tag of a JSON decimal, to which a scale of 0 to <see cref="DecimalScaleMax"/> is added. The value is a 32-bit integer divided by that power of ten.
+    /// Prices and coordinates would take more room as doubles than as text.
+    /// </summary>
+    public const byte Decimal = 0xD0;
+    public const int DecimalScaleMax = 15;
+
+    // After the tag of a JSON string, array or object, the content length follows in 16 bits, or with the flag Wide in 32.
+    public const byte String = 0xE0;
+    public const byte Array = 0xE1;
+    public const byte Object = 0xE2;
+    public const byte Wide = 0x04;
+
+    public const int NarrowHeadSize = 3;
+    public const int WideHeadSize = 5;
+
+    private const int AddressBits = 56;
+
+    // Value sizes by tag, starting at Null.
+    private static ReadOnlySpan<byte> FixedSizes => [1, 1, 1, 1, 3, 5, 9, 9, 5, 9, 9, 9, 9, 0, 0, 0, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5];
+
+    /// <summary>The size in bytes of a binary JSON value, including its tag.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static int SizeOf(byte* value)
+    {
+        int tag = *value;
+        if (tag <= ShortStringMax)
+        {
+            return tag + 1;
+        }
+
+        if (tag < String)
+        {
+            return tag < Null ? 1 : FixedSizes[tag - Null];
+        }
+
+        return (tag & Wide) == 0 ? NarrowHeadSize + Read<ushort>(value) : WideHeadSize + Read<int>(value);
+    }
+
+    /// <summary>The header size in bytes of a JSON string or a packed array or object.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static int HeadSizeOf(byte* value) => *value <= ShortStringMax ? 1 : (*value & Wide) == 0 ? NarrowHeadSize : WideHeadSize;
+
+    /// <summary>The header size in bytes of a JSON string of this length.</summary>
+    public static int StringHeadSize(int length) => length <= ShortStringMax ? 1 : length <= ushort.MaxValue ? NarrowHeadSize : WideHeadSize;
+
+    /// <summary>Writes the header of a string and returns where its content goes.</summary>
+    public static byte* WriteStringHead(byte* target, int length)
+    {
+        if (length <= ShortStringMax)
+        {
+            *target = (byte)length;
+        }
+        else if (length <= ushort.MaxValue)
+        {
+            Write(target, String, (ushort)length);
+        }
+        else
+        {
+            Write(target, String | Wide, length);
+        }
+
+        return target + HeadSizeOf(target);
+    }
+
+    /// <summary>The UTF-8 content of a binary JSON string.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static ReadOnlySpan<byte> TextOf(byte* value) =>
+        *value <= ShortStringMax
+            ? new ReadOnlySpan<byte>(value + 1, *value)
+            : new ReadOnlySpan<byte>(value + HeadSizeOf(value), SizeOf(value) - HeadSizeOf(value));
+
+    public static bool IsTable(byte* value) => *value is ArrayTable or ObjectTable;
+
+    public static bool IsPackedContainer(byte* value) => (*value & ~Wide) is Array or Object;
+
+    /// <summary>The address of a cell's JSON value: the separate block (box) if the cell has one, otherwise the cell itself.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static byte* Unbox(byte* cell) => *cell == Box ? BlockOf(cell) : cell;
+
+    /// <summary>The address of the separate block (a box or a table) that a JSON cell refers to.</summary>
+    public static byte* BlockOf(byte* cell) => (byte*)(Read<ulong>(cell) & ((1UL << AddressBits) - 1));
+
+    /// <summary>The size class of <see cref="BlockOf"/>, which is kept in the bits that no address uses.</summary>
+    public static byte SizeClassOf(byte* cell) => (byte)(Read<ulong>(cell) >> AddressBits);
+
+    /// <summary>Points a JSON cell at a separate block: a box or a table.</summary>
+    public static void Refer(byte* cell, byte tag, byte* block, byte sizeClass) => Write(cell, tag, (ulong)block | ((ulong)sizeClass << AddressBits));
+
+    /// <summary>Reads the number that follows a JSON value's tag byte.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static T Read<T>(byte* value)
+        where T : unmanaged => Unsafe.ReadUnaligned<T>(value + 1);
+
+    /// <summary>Writes a JSON value's tag byte and the number after it.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static void Write<T>(byte* target, int tag, T number)
+        where T : unmanaged
+    {
+        *target = (byte)tag;
+        Unsafe.WriteUnaligned(target + 1, number);
+    }
+}

@@ -1,0 +1,70 @@
+using AkkaKv.Keyspace.Values.Packed;
+
+namespace AkkaKv.Keyspace.Values.Lists;
+
+/// <summary>
+/// Enumerates a list as the quicklist nodes of an RDB file: runs of listpack entries, or a single long element (a plain node). Our own nodes are used as they
+/// are unless they contain a long element.
+/// </summary>
+/// <param name="list">The list to enumerate as quicklist nodes.</param>
+/// <param name="plainLength">Elements of at least this many bytes become plain nodes; see <see cref="EncodingLimits.ListPlainLength"/>.</param>
+public ref struct QuicklistNodeEnumerator(ListView list, long plainLength)
+{
+    private ListpackRunEnumerator _pieces = list.Pieces;
+    private ReadOnlySpan<byte> _rest;
+    private int _restCount;
+
+    /// <summary>The entries of the node at the enumerator's position, without a listpack's header and terminator.</summary>
+    public ReadOnlySpan<byte> Entries { get; private set; }
+
+    /// <summary>The number of elements in the current quicklist node.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>Whether the current quicklist node is a plain node, which holds one long element.</summary>
+    public bool IsPlain { get; private set; }
+
+    /// <summary>The first element of the current quicklist node.</summary>
+    public readonly Element Element => ListpackEntry.Read(in Entries[0]);
+
+    /// <summary>Advances to the next quicklist node; false at the end.</summary>
+    public bool MoveNext()
+    {
+        while (_restCount == 0)
+        {
+            if (!_pieces.MoveNext())
+            {
+                return false;
+            }
+
+            _rest = _pieces.Entries;
+            _restCount = _pieces.Count;
+        }
+
+        // A listpack entry is at least as long as its element, unless the element is an integer. So a short run of entries holds no long element.
+        var (length, count) = Math.Max(_rest.Length, Element.ScratchSize) < plainLength ? (_rest.Length, _restCount) : BeforePlain();
+        IsPlain = count == 0;
+        if (IsPlain)
+        {
+            (length, count) = (ListpackEntry.SizeAt(in _rest[0]), 1);
+        }
+
+        Entries = _rest[..length];
+        Count = count;
+        _rest = _rest[length..];
+        _restCount -= count;
+        return true;
+    }
+
+    /// <summary>The bytes and the number of the entries before the next long element.</summary>
+    private readonly (int Length, int Count) BeforePlain()
+    {
+        var (length, count) = (0, 0);
+        while (count < _restCount && ListpackEntry.Read(in _rest[length]).Length < plainLength)
+        {
+            length += ListpackEntry.SizeAt(in _rest[length]);
+            count++;
+        }
+
+        return (length, count);
+    }
+}

@@ -1,0 +1,54 @@
+namespace AkkaKv.Keyspace.Values.Packed;
+
+/// <summary>
+/// Edits the listpack that is a key's value, resizing it as needed. Elements must not point into the value, whose block may move. The caller has already called
+/// BeginChange.
+/// </summary>
+internal readonly ref struct ListpackValueEditor(ValueLocation location)
+{
+    /// <summary>The current bytes of the listpack being edited.</summary>
+    public ReadOnlySpan<byte> Pack => location.Bytes;
+
+    /// <summary>Whether the listpack can take this many bytes more.</summary>
+    public bool HasRoomFor(long size) => location.Bytes.Length + size <= EntryBlock.MaxLength;
+
+    /// <summary>Inserts an element before the entry or end at an offset.</summary>
+    public void Insert(int at, Element element) =>
+        Listpack.Insert(location.Resize(location.Bytes.Length + ListpackEntry.Size(element)), at, element);
+
+    /// <summary>Appends an element to the listpack.</summary>
+    public void Append(Element element) => Insert(location.Bytes.Length - 1, element);
+
+    /// <summary>Inserts two elements before the entry or end at an offset: a field and its value, a member and its score.</summary>
+    public void InsertPair(int at, Element first, Element second)
+    {
+        var firstSize = ListpackEntry.Size(first);
+        var secondSize = ListpackEntry.Size(second);
+        var buffer = location.Resize(location.Bytes.Length + firstSize + secondSize);
+        Listpack.Insert(buffer, at, first);
+        Listpack.Insert(buffer, at + firstSize, second);
+    }
+
+    /// <summary>Appends two elements to the listpack.</summary>
+    public void AppendPair(Element first, Element second) => InsertPair(location.Bytes.Length - 1, first, second);
+
+    /// <summary>Replaces the listpack entry at an offset.</summary>
+    public void Replace(int at, Element element)
+    {
+        var bytes = location.Bytes;
+        var added = ListpackEntry.Size(element) - (Listpack.Behind(bytes, at) - at);
+        if (added > 0)
+        {
+            bytes = location.Resize(bytes.Length + added);
+        }
+
+        var total = Listpack.Replace(bytes, at, element);
+        if (added < 0)
+        {
+            location.Resize(total);
+        }
+    }
+
+    /// <summary>Removes up to <paramref name="count"/> entries from an offset on.</summary>
+    public void Delete(int at, int count) => location.Resize(Listpack.Delete(location.Bytes, at, count));
+}

@@ -1,0 +1,291 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using AkkaKv.Keyspace.Memory;
+
+namespace AkkaKv.Keyspace.Values.SortedSets;
+
+/// <summary>
+/// The elements of a large sorted set in order: a B+ tree whose branches count what is below them, so that an element by rank and the rank of
+/// an element cost O(log n) like everything else. It holds addresses of the elements' blocks and does not own them.
+/// </summary>
+/// <remarks>
+/// A change splits or refills each node before descending into it, so it never goes back up and nodes need no parent pointers. Elements added in order fill the
+/// nodes completely; in random order, to about four fifths.
+/// </remarks>
+internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap heap)
+{
+    // The maximum height of the B+ tree. 32 to the 12th power is far more elements than any memory holds.
+    private const int MaxHeight = 12;
+
+    // The capacities through which the only leaf of a small tree grows. With its header, each exactly fills a slab block (192, 416 and 920 bytes).
+    private const int FirstCapacity = 12;
+    private const int SecondCapacity = 28;
+
+    /// <summary>The number of elements in the tree.</summary>
+    public long Count => root->Count;
+
+    /// <summary>Counts the tree's elements that sort before a bound.</summary>
+    public long Rank<TBound>(TBound bound)
+        where TBound : struct, ITreeBound, allows ref struct
+    {
+        var node = root->Top;
+        if (node == null)
+        {
+            return 0;
+        }
+
+        var rank = 0L;
+        while (!node->IsLeaf)
+        {
+            var index = node->ChildFor(bound);
+            rank += node->ElementsIn(0, index);
+            node = node->ChildAt(index)->Child;
+        }
+
+        return rank + node->Below(bound);
+    }
+
+    /// <summary>The element at a rank; none if the rank is out of range.</summary>
+    public TreeCursor At(long rank)
+    {
+        if ((ulong)rank >= (ulong)root->Count)
+        {
+            return default;
+        }
+
+        var node = root->Top;
+        while (!node->IsLeaf)
+        {
+            var index = 0;
+            for (; rank >= node->ChildAt(index)->Count; index++)
+            {
+                rank -= node->ChildAt(index)->Count;
+            }
+
+            node = node->ChildAt(index)->Child;
+        }
+
+        return new TreeCursor(node, (int)rank);
+    }
+
+    /// <summary>Inserts a new element into the B+ tree, ordered by score and member.</summary>
+    public void Insert(double score, EntryBlock element) =>
+        Insert(new ElementBound(score, element.Key, behind: false), new TreeSlot(score, element));
+
+    /// <summary>Adds an element that is after all others; nothing is compared.</summary>
+    public void Append(double score, EntryBlock element) => Insert(default(AfterLastElementBound), new TreeSlot(score, element));
+
+    /// <summary>Removes an existing element from the B+ tree.</summary>
+    /// <exception cref="InvalidOperationException">The element is missing: the tree is corrupt.</exception>
+    public void Remove(double score, EntryBlock element) => Remove(new TreePathByMember(score, element.Key), element);
+
+    /// <summary>Removes the element at a rank.</summary>
+    /// <exception cref="InvalidOperationException">Another element has that rank: the tree is corrupt.</exception>
+    public void RemoveAt(long rank, EntryBlock element) => Remove(new TreePathByRank(rank), element);
+
+    /// <summary>Changes the score of an existing element.</summary>
+    /// <exception cref="InvalidOperationException">The element is missing: the tree is corrupt.</exception>
+    public void ChangeScore(double score, EntryBlock element, double newScore)
+    {
+        if (TryChangeInPlace(score, element, newScore))
+        {
+            return;
+        }
+
+        Remove(score, element);
+        Insert(newScore, element);
+    }
+
+    /// <summary>
+    /// Frees the elements' blocks and the nodes from the end until nothing is left (then the result is true) or the budget of elements is used up;
+    /// after that the tree may only be freed further.
+    /// </summary>
+    /// <param name="budget">How many elements may be freed; reduced by the work done.</param>
+    /// <param name="ownsElements">Whether the elements' blocks are freed along with the tree's nodes.</param>
+    public bool FreeSome(ref int budget, bool ownsElements = true)
+    {
+        var branches = stackalloc TreeNode*[MaxHeight];
+        while (root->Top != null && budget > 0)
+        {
+            var height = 0;
+            var node = root->Top;
+            for (; !node->IsLeaf; node = node->ChildAt(node->Count - 1)->Child)
+            {
+                branches[height++] = node;
+            }
+
+            for (; budget > 0 && node->Count > 0; budget--)
+            {
+                if (ownsElements)
+                {
+                    node->At(node->Count - 1)->Element.FreeBlocks(heap);
+                }
+
+                node->Remove(node->Count - 1);
+            }
+
+            // Free a branch together with its last child.
+            while (node != null && node->Count == 0)
+            {
+                node->Free(heap);
+                node = height == 0 ? null : branches[--height];
+                if (node == null)
+                {
+                    root->Top = null;
+                }
+                else
+                {
+                    node->Remove(node->Count - 1);
+                }
+            }
+        }
+
+        return root->Top == null;
+    }
+
+    private void Insert<TBound>(TBound bound, TreeSlot slot)
+        where TBound : struct, ITreeBound, allows ref struct
+    {
+        if (root->Top == null || root->Top->IsFull)
+        {
+            RaiseTop();
+        }
+
+        var path = stackalloc BranchSlot*[MaxHeight];
+        var height = 0;
+        var node = root->Top;
+        while (!node->IsLeaf)
+        {
+            var index = node->ChildFor(bound);
+            if (node->ChildAt(index)->Child->IsFull)
+            {
+                TreeBalance.MakeRoom(node, index, bound, heap);
+                index = node->ChildFor(bound);
+            }
+
+            path[height++] = node->ChildAt(index);
+            node = node->ChildAt(index)->Child;
+        }
+
+        // Find the insertion index only after making room, because that step may run out of memory.
+        var position = node->Below(bound);
+        while (height-- > 0)
+        {
+            path[height]->Count++;
+            if (position == 0 && !bound.Follows(&path[height]->Least))
+            {
+                path[height]->Least = slot;
+            }
+        }
+
+        node->Insert(position, slot);
+        root->Count++;
+    }
+
+    private void Remove<TRoute>(TRoute route, EntryBlock element)
+        where TRoute : struct, ITreeRemovalPath, allows ref struct
+    {
+        var firsts = stackalloc BranchSlot*[MaxHeight];
+        var firstCount = 0;
+        TreeBalance.LowerTop(root, heap);
+        var node = root->Top;
+        while (!node->IsLeaf)
+        {
+            var index = route.ChildOf(node);
+            if (TreeBalance.IsUnderfull(node->ChildAt(index)->Child))
+            {
+                TreeBalance.Refill(node, index, heap);
+                index = route.ChildOf(node);
+            }
+
+            route.Enter(node, index);
+            var branch = node->ChildAt(index);
+            branch->Count--;
+            if (branch->Least.Element.Address == element.Address)
+            {
+                firsts[firstCount++] = branch;
+            }
+
+            node = branch->Child;
+        }
+
+        var position = route.IndexIn(node);
+        Expect((uint)position < node->Count && node->At(position)->Element.Address == element.Address);
+        node->Remove(position);
+        root->Count--;
+        if (node->Count == 0)
+        {
+            Expect(root->Count == 0);
+            node->Free(heap);
+            root->Top = null;
+            return;
+        }
+
+        while (firstCount > 0)
+        {
+            firsts[--firstCount]->Least = *node->At(0);
+        }
+    }
+
+    /// <summary>
+    /// Tries to change a score without moving the element in the tree. Most score changes are too small to move an element past its neighbours.
+    /// </summary>
+    private bool TryChangeInPlace(double score, EntryBlock element, double newScore)
+    {
+        var bound = new ElementBound(score, element.Key, behind: true);
+        var node = root->Top;
+        while (!node->IsLeaf)
+        {
+            node = node->ChildAt(node->ChildFor(bound))->Child;
+        }
+
+        var position = node->Below(bound) - 1;
+        Expect(position >= 0 && node->At(position)->Element.Address == element.Address);
+
+        // A leaf's first slot cannot be changed in place, because parent branches hold a copy of it.
+        if (position == 0)
+        {
+            return false;
+        }
+
+        var newBound = new ElementBound(newScore, element.Key, behind: false);
+        var next = position + 1 < node->Count ? node->At(position + 1) : node->Next == null ? null : node->Next->At(0);
+        if (!newBound.Follows(node->At(position - 1)) || (next != null && newBound.Follows(next)))
+        {
+            return false;
+        }
+
+        node->At(position)->Score = newScore;
+        return true;
+    }
+
+    private void RaiseTop()
+    {
+        var old = root->Top;
+        if (old == null)
+        {
+            root->Top = TreeNode.CreateLeaf(heap, FirstCapacity);
+        }
+        else if (old->IsLeaf && old->Capacity < TreeNode.LeafCapacity)
+        {
+            root->Top = TreeNode.CreateLeaf(heap, old->Capacity == FirstCapacity ? SecondCapacity : TreeNode.LeafCapacity);
+            old->MoveTo(root->Top, 0, old->Count, 0);
+            old->Free(heap);
+        }
+        else
+        {
+            root->Top = TreeNode.CreateBranch(heap);
+            root->Top->Insert(0, new BranchSlot(old, root->Count));
+        }
+    }
+
+    /// <summary>The tree's invariants are also checked in release builds, because continuing would lose data.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Expect(bool condition)
+    {
+        if (!condition)
+        {
+            throw new InvalidOperationException("The tree of a sorted set is corrupt.");
+        }
+    }
+}

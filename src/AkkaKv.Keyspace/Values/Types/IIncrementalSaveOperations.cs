@@ -1,0 +1,39 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Snapshots;
+
+namespace AkkaKv.Keyspace.Values.Types;
+
+/// <summary>The operations of a type whose large values are saved and migrated incrementally, with client commands running in between. A value of any other type is copied, saved and migrated in one piece.</summary>
+internal unsafe interface IIncrementalSaveOperations : IMultiBlockValueOperations
+{
+    /// <summary>Snapshots visit a value of at least this many bytes incrementally even if it has few elements, so that no RESTORE payload exceeds the size limit of an argument.</summary>
+    const long AlwaysWalkedFromBytes = 64 * 1024 * 1024;
+
+    /// <summary>Whether the value is too large to copy or visit in one piece, so that snapshots visit it incrementally.</summary>
+    bool IsWorthWalking(EntryBlock entry);
+
+    /// <summary>The address of the number under which <see cref="LargeValueSnapshotRegistry"/> lists the snapshots iterating over the value.</summary>
+    uint* SnapshotLinkOf(EntryBlock entry);
+
+    /// <summary>Sets one snapshot's visited bit in all elements and nodes of a large value.</summary>
+    void MarkAll(EntryBlock entry, byte bit, byte marks);
+
+    /// <summary>Begins a snapshot's incremental iteration over a large value.</summary>
+    LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap);
+
+    /// <summary>The <see cref="RdbValueType"/> that <see cref="SavePart"/> writes for the large value that begins with this part.</summary>
+    byte RdbTypeOfParts(in SnapshotPart start);
+
+    /// <summary>Writes one part of a large value in RDB format. It is called for every part, in order.</summary>
+    void SavePart(in SnapshotPart part, IValueOutput output);
+
+    /// <summary>Begins to write a large value as commands that recreate it. Returns null if the value must be sent as the payload of one RESTORE instead.</summary>
+    IIncrementalCommandRewriter? BeginRewrite(in SnapshotPart start, ICommandOutput output);
+}
+
+/// <summary>Writes one large value as commands, none of which takes long on the server that executes it.</summary>
+internal interface IIncrementalCommandRewriter
+{
+    /// <summary>Writes the next piece of a large value as commands. It is called for each snapshot part between the value's start and end markers.</summary>
+    void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, ICommandOutput output);
+}

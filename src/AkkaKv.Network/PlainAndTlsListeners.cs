@@ -1,0 +1,97 @@
+using System.Net;
+using System.Net.Sockets;
+using AkkaKv.Network.Tls;
+
+namespace AkkaKv.Network;
+
+/// <summary>The ports of one role: the plain one, the one with TLS, or both.</summary>
+internal sealed class PlainAndTlsListeners : IListener
+{
+    private readonly List<TcpAcceptor> _acceptors = [];
+
+    private PlainAndTlsListeners()
+    {
+    }
+
+    /// <summary>The addresses and actual ports that clients connect to, the plain port first.</summary>
+    public IReadOnlyList<IPEndPoint> EndPoints => [.. _acceptors.Select(acceptor => acceptor.LocalEndPoint)];
+
+    /// <summary>Binds and listens; accepting begins with <see cref="Start"/>.</summary>
+    /// <param name="hosts">The addresses to listen on, as <see cref="ListenAddress.ParseAll"/> reads them.</param>
+    /// <param name="port">The plain port; 0: none if there is a TLS port, else the system chooses.</param>
+    /// <param name="tlsPort">The port with TLS; 0: none.</param>
+    /// <param name="backlog">How many connections may wait to be accepted.</param>
+    /// <param name="tls">The certificates of the TLS port.</param>
+    /// <param name="accepted">Gets each accepted socket, with the certificates if it is the TLS port's. Runs on the accepting thread.</param>
+    /// <exception cref="PortException">A port cannot be opened; all ports then stay closed.</exception>
+    public static PlainAndTlsListeners Open(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<Socket, TlsContext?> accepted)
+    {
+        var listeners = new PlainAndTlsListeners();
+        var addresses = ListenAddress.ParseAll(hosts);
+        try
+        {
+            if (port != 0 || tlsPort == 0)
+            {
+                listeners.Open("port", addresses, port, backlog, socket => accepted(socket, null));
+            }
+
+            if (tlsPort != 0)
+            {
+                listeners.Open("tls-port", addresses, tlsPort, backlog, socket => accepted(socket, tls));
+            }
+
+            return listeners;
+        }
+        catch
+        {
+            listeners.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Starts accepting connections on all ports.</summary>
+    public void Start()
+    {
+        foreach (var acceptor in _acceptors)
+        {
+            acceptor.Start();
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        foreach (var acceptor in _acceptors)
+        {
+            acceptor.Dispose();
+        }
+    }
+
+    private void Open(string setting, IReadOnlyList<ListenAddress> addresses, int port, int backlog, Action<Socket> accepted)
+    {
+        try
+        {
+            _acceptors.AddRange(TcpAcceptors.Open(addresses, port, backlog, accepted));
+        }
+        catch (ListenException e)
+        {
+            throw new PortException(setting, port, e);
+        }
+    }
+}
+
+/// <summary>A port cannot be opened.</summary>
+/// <param name="setting">The last part of the setting's path: <c>port</c> or <c>tls-port</c>.</param>
+/// <param name="port">The port that cannot be opened.</param>
+/// <param name="inner">The error from listening on the port.</param>
+public sealed class PortException(string setting, int port, ListenException inner) : Exception(inner.Message, inner)
+{
+    /// <summary>The last part of the port setting's path: <c>port</c> or <c>tls-port</c>.</summary>
+    public string Setting => setting;
+
+    /// <summary>The port that cannot be opened.</summary>
+    public int Port => port;
+
+    /// <summary>The address at which the port cannot be opened.</summary>
+    public string Host => inner.Host;
+}

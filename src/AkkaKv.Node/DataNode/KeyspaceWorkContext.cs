@@ -1,0 +1,127 @@
+using AkkaKv.Commands;
+using AkkaKv.Node.Durability;
+using AkkaKv.Node.Gateway;
+using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>The context that the keyspace actor passes to the work it executes; valid only while that work runs.</summary>
+internal sealed class KeyspaceWorkContext(CommandEngine engine, CommitGate commits, WriteFence? fence, Machine machine)
+{
+    private const long TimeAgeMaxNanoseconds = 1_000_000;
+
+    private readonly List<ClientConnection> _withOutput = [];
+    private readonly IClock _clock = machine.Clock;
+    private readonly KeyspaceMessageTimer _duration = new(engine, machine.Clock, machine.Process);
+    private ClockJumpDetector _comparison;
+    private long _timeReadAtNanoseconds;
+    private long _changesAtBegin;
+    private long _positionAtBegin;
+
+    /// <summary>The command engine that operates on the node's data.</summary>
+    public CommandEngine Engine { get; } = engine;
+
+    /// <summary>Holds replies until their writes are durable.</summary>
+    public CommitGate Commits { get; } = commits;
+
+    /// <summary>The clients' output buffer limits.</summary>
+    public OutputLimits Limits { get; } = new(engine.Settings);
+
+    /// <summary>Clients that exceed their soft output buffer limit.</summary>
+    public LaggingClients Lagging { get; } = new();
+
+    /// <summary>The time at which the keyspace handles its current message, in Unix milliseconds.</summary>
+    public long NowMs { get; private set; }
+
+    /// <summary>Whether the keyspace is handling a message. Safe from any thread.</summary>
+    public bool IsUnderWay { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
+    /// <summary>Called before the keyspace handles a message.</summary>
+    public void Begin()
+    {
+        IsUnderWay = true;
+        ReadTime(_duration.Begin());
+        _changesAtBegin = Engine.Propagation.Changes;
+        _positionAtBegin = Commits.WriteOffset;
+    }
+
+    /// <summary>
+    /// Between two requests of a batch: brings <see cref="NowMs"/> up to date after slow commands. Otherwise a lock with a short TTL could expire before it is
+    /// taken.
+    /// </summary>
+    public void RefreshTime()
+    {
+        if (Engine.CommandEndedAtNanoseconds - _timeReadAtNanoseconds >= TimeAgeMaxNanoseconds)
+        {
+            ReadTime(Engine.CommandEndedAtNanoseconds);
+        }
+    }
+
+    private void ReadTime(long nanoseconds)
+    {
+        _timeReadAtNanoseconds = nanoseconds;
+        NowMs = _clock.UnixMs();
+        if (_comparison.Compare(NowMs, _clock.MonotonicMs) is not 0 and var change)
+        {
+            Engine.Housekeeping.ClockWasSet(change);
+        }
+    }
+
+    /// <summary>Whether replies may acknowledge the writes of the current keyspace message. False if the lease expired meanwhile, after a slow command or a process pause: another master may already have written, and these writes will be lost. With a quorum, <see cref="Commits"/> decides instead, and holds the replies until the next lease.</summary>
+    public bool MayAnswer() => Engine.Propagation.Changes == _changesAtBegin || MayAnswerLate();
+
+    /// <summary>Whether replies may acknowledge the writes of an earlier keyspace message; see <see cref="MayAnswer"/>.</summary>
+    public bool MayAnswerLate() => fence is null || Commits.Quorum is { IsOn: true } || Engine.Replication.IsReplica || fence.Holds();
+
+    /// <summary>Called before this node stops leading its quorum. No reply written so far is sent as a success unless a majority has the writes.</summary>
+    public void GiveUpQuorum()
+    {
+        Commits.GiveUpQuorum();
+        if (Commits.Quorum is not { HoldsReplies: true })
+        {
+            return;
+        }
+
+        foreach (var session in Engine.Sessions.All)
+        {
+            (session.Host as ClientConnection)?.MarkOutputInDoubt();
+        }
+    }
+
+    /// <summary>Schedules a send after the current keyspace message, for output that the connection's own requests did not cause.</summary>
+    public void SendAtEnd(ClientConnection connection) => _withOutput.Add(connection);
+
+    /// <summary>Called after the keyspace has handled a message. Sends the output written for other connections, with one send each.</summary>
+    public void End()
+    {
+        SendOutputs();
+        _duration.End();
+        IsUnderWay = false;
+    }
+
+    /// <summary>Sends the output written for other connections so far.</summary>
+    public void SendOutputs()
+    {
+        if (_withOutput.Count == 0)
+        {
+            return;
+        }
+
+        // A client blocked on a pop is answered during another client's request, so its reply must wait until the removal of the element is durable.
+        var isAfterWrite = Commits.HasWrittenSince(_positionAtBegin);
+        foreach (var connection in _withOutput)
+        {
+            if (connection.MayAnswer(this))
+            {
+                connection.SendOutput(isAfterWrite, isAboutData: true);
+            }
+            else
+            {
+                connection.Close();
+            }
+        }
+
+        _withOutput.Clear();
+    }
+}

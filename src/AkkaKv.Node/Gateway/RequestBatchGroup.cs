@@ -1,0 +1,144 @@
+using AkkaKv.Commands;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Keyspace;
+using AkkaKv.Network;
+using AkkaKv.Node.DataNode;
+
+namespace AkkaKv.Node.Gateway;
+
+/// <summary>
+/// Batches that several clients sent at the same time, as one message to the keyspace. All are received, then all are executed, then all are answered. This
+/// lets their keys be prefetched together, and no system call evicts the engine's code from the CPU caches between two commands.
+/// </summary>
+/// <remarks>Each batch is still executed like a separate keyspace message, and its replies pass the same checks. The group never waits for input: it includes only sockets that were already reported as readable.</remarks>
+internal sealed class RequestBatchGroup
+{
+    /// <summary>The most request batches that are executed as one group. With more, the first buffers would drop out of the CPU caches before they are used.</summary>
+    private const int BatchesMax = KeyPrefetch.KeysMax;
+
+    private const int RequestsMax = 512;
+
+    /// <summary>The longest time for executing one group of request batches. After this time the replies are sent, and other keyspace messages run before the remaining batches.</summary>
+    private const long DurationMaxMs = 5;
+
+    private readonly INetwork _network;
+    private readonly IMailbox _keyspace;
+    private readonly Action _post;
+
+    // The lock that the keyspace shares with the socket threads.
+    private readonly Lock _gate = new();
+    private readonly Queue<ClientConnection> _arrived = new();
+    private volatile int _unpostedRequests;
+
+    // The connections whose batches the keyspace has taken for execution. Only the keyspace uses this queue.
+    private readonly Queue<ClientConnection> _taken = new();
+
+    public RequestBatchGroup(INetwork network, IMailbox keyspace) => (_network, _keyspace, _post) = (network, keyspace, Post);
+
+    /// <summary>The replies that are sent when the whole group of request batches has run. Only the keyspace uses them.</summary>
+    public DeferredReplies Replies { get; } = new();
+
+    /// <summary>Whether a request batch that the calling thread has just parsed must be grouped with other clients' batches. It must not overtake batches that already wait in a group.</summary>
+    /// <param name="mayWait">Whether the request batch may wait while other sockets are read.</param>
+    public bool Takes(bool mayWait) => _unpostedRequests > 0 || (mayWait && _network.HasEventsLeft);
+
+    /// <summary>Adds a connection's request batch to the group of batches that run together, from any thread. The batch may be executed before this method returns.</summary>
+    public void Add(ClientConnection connection, int requests, bool mayWait)
+    {
+        lock (_gate)
+        {
+            _arrived.Enqueue(connection);
+            _unpostedRequests += Math.Max(requests, RequestsMax / BatchesMax);
+        }
+
+        // Each socket thread schedules a post at the end of its own event loop iteration, so that no thread depends on another.
+        if (!mayWait || _unpostedRequests >= RequestsMax || !_network.HasEventsLeft || !_network.TryAtEndOfRound(_post))
+        {
+            Post();
+        }
+    }
+
+    /// <summary>Executes and answers the grouped request batches. Called inside the keyspace actor, while no other work item is running.</summary>
+    public void Execute(KeyspaceWorkContext turn, IKeyspaceWorkRunner turns)
+    {
+        lock (_gate)
+        {
+            while (_taken.Count < BatchesMax && _arrived.TryDequeue(out var connection))
+            {
+                _taken.Enqueue(connection);
+            }
+        }
+
+        try
+        {
+            LookAhead(turn.Engine);
+        }
+        catch (Exception e)
+        {
+            turns.ReportDefect(e, this);
+        }
+
+        long? begunAtMs = null;
+        while (_taken.TryDequeue(out var connection))
+        {
+            // The last batch's replies need not be deferred.
+            Replies.IsEnabled = _taken.Count > 0;
+            turns.Receive(connection);
+            if (turn.NowMs - (begunAtMs ??= turn.NowMs) >= DurationMaxMs)
+            {
+                break;
+            }
+        }
+
+        Replies.End(turns);
+        if (_taken.Count > 0 || HasPostedBatches())
+        {
+            _keyspace.Post(this);
+        }
+    }
+
+    /// <summary>Whether posted batches wait to be executed. If some batches are not posted yet, a socket thread will post them all.</summary>
+    private bool HasPostedBatches()
+    {
+        lock (_gate)
+        {
+            return _arrived.Count > 0 && _unpostedRequests == 0;
+        }
+    }
+
+    private void Post()
+    {
+        if (_unpostedRequests == 0)
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            _unpostedRequests = 0;
+        }
+
+        _keyspace.Post(this);
+    }
+
+    /// <summary>Prefetches the keys of single-request batches. A longer batch prefetches its own keys.</summary>
+    private void LookAhead(CommandEngine engine)
+    {
+        var requests = new UpcomingRequests();
+        var count = 0;
+        ClientSession? first = null;
+        foreach (var connection in _taken)
+        {
+            if (connection.TryPeekOnlyRequest(out var request) && connection.Session.DatabaseIndex == (first ??= connection.Session).DatabaseIndex)
+            {
+                requests[count++] = request;
+            }
+        }
+
+        if (first is not null)
+        {
+            engine.LookAhead(first, requests[..count]);
+        }
+    }
+}

@@ -1,4 +1,0 @@
-namespace AkkaKv.Node.Peers;
-
-/// <summary>The actors of this node's roles; null for a role that it does not have.</summary>
-internal sealed record LocalRoles(IMailbox? Keyspace, IMailbox? Sentinel, IMailbox? Router);

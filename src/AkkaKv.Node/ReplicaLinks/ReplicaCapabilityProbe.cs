@@ -1,0 +1,106 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Node.Outbound;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>Determines which commands and data types a replica understands.</summary>
+/// <remarks>
+/// AkkaKv and Valkey state it in their handshakes. Redis does not: 7.0 and 7.4 send the same handshake, and so do 8.0 and 8.8. So a Redis is probed on its own
+/// port with commands without arguments, which it rejects as unknown or as incomplete before it asks for a password. Only the host that has connected is
+/// probed, never an address that it has announced. A Redis that cannot be probed is assumed to be the oldest version with its handshake, because a refusal
+/// shows in both logs and a skipped command in neither.
+/// </remarks>
+internal static class ReplicaCapabilityProbe
+{
+    private const int FirstValkeyWithFieldExpiry = 9;
+    private const int ReplyLengthMax = 1024;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+
+    private static readonly BuiltInModule[] LoadedModules = [.. BuiltInModule.All.Except([BuiltInModule.VectorSets, BuiltInModule.Search])];
+
+    private static readonly string[][] Questions =
+    [
+        ["HPERSIST"], ["XNACK"], ["DELIFEQ"], ["WAIT", "0", "1"], [BuiltInModule.VectorSets.NewestCommand],
+        .. LoadedModules.Select(module => new[] { module.NewestCommand }),
+    ];
+
+    /// <summary>Determines a replica's supported commands and data types from its handshake alone; null for a Redis server, which has to be probed.</summary>
+    public static Dialect? Of(ReplicaHandshake handshake) => handshake switch
+    {
+        { IsObserver: true } => Dialect.Current,
+        { UnderstandsSearchIndexes: true } => Dialect.Current,
+        { UnderstandsModuleTypes: true } => Dialect.CurrentWithoutSearch,
+        { UnderstandsStreamState: true } => Dialect.CurrentWithoutModules,
+        { HashSeedMark.Length: > 0 } => Dialect.Redis74,
+        { ValkeyMajorVersion: >= FirstValkeyWithFieldExpiry } => Dialect.Valkey9,
+        { ValkeyMajorVersion: > 0 } => Dialect.Redis70,
+
+        // A tool such as redis-cli --rdb is assumed to support every data type, because a backup must contain every key.
+        { ListeningPort: 0 } or { WantsRdbOnly: true } => Dialect.Current,
+        _ => null,
+    };
+
+    /// <summary>The commands and data types assumed for a Redis that could not be probed. No version implies modules, so none are assumed. Only 8.8, if assumed, has vector sets.</summary>
+    public static Dialect Guess(ReplicaHandshake handshake, bool assumeNewest)
+    {
+        if (assumeNewest)
+        {
+            return handshake.OffersRdbChannel ? Dialect.Redis88 : Dialect.Redis74;
+        }
+
+        return handshake.OffersRdbChannel ? Dialect.Redis74 : Dialect.Redis70;
+    }
+
+    /// <summary>Probes a Redis for the commands and data types that it supports. <paramref name="answered"/> is called on any thread, with null if there is no usable answer.</summary>
+    public static void Ask(Machine machine, string host, int port, TlsContext? tls, Action<Dialect?> answered)
+    {
+        var request = RespRequest.Of(new ConnectRequest(host, port, tls) { Timeout = Timeout }, Timeout, Questions) with
+        {
+            TimeoutKind = TimeoutKind.WholeCall,
+            LineLengthMax = ReplyLengthMax,
+        };
+        RespCall.Start(machine.Network, machine.Workers, request, outcome => answered(OfReplies(outcome.Replies)));
+    }
+
+    /// <summary>The commands and data types that a Redis supports, judged by its replies to <see cref="Ask"/>; null if the replies are not usable.</summary>
+    public static Dialect? OfReplies(IReadOnlyList<byte[]> replies) =>
+        replies.Count == Questions.Length && replies is [var fields, var streams, var foreign, var wait, var vectors, ..] && MayBeRedisReplica(foreign, wait)
+            ? Of(Knows(fields), Knows(streams), KnowsModuleCommand(vectors), replies.TakeLast(LoadedModules.Length).All(reply => KnowsModuleCommand(reply)))
+            : null;
+
+    /// <summary>Behind a tunnel another server may answer on that port, even this node. No Redis knows DELIFEQ, and only a master executes WAIT.</summary>
+    private static bool MayBeRedisReplica(ReadOnlySpan<byte> foreign, ReadOnlySpan<byte> wait) => Knows(foreign) == false && wait.StartsWith("-"u8);
+
+    private static Dialect? Of(bool? knowsFieldExpiry, bool? knowsStreamState, bool hasVectorSets, bool hasModules) =>
+        (knowsFieldExpiry, knowsStreamState) switch
+        {
+            (false, _) => hasModules ? Dialect.Redis70WithModules : Dialect.Redis70,
+
+            // Redis 8 can be built without vector sets. Such a replica is treated as Redis 7.4.
+            (true, not null) when !hasVectorSets => hasModules ? Dialect.Redis74WithModules : Dialect.Redis74,
+            (true, false) => hasModules ? Dialect.Redis80WithModules : Dialect.Redis80,
+            (true, true) => hasModules ? Dialect.Redis88WithModules : Dialect.Redis88,
+            _ => null,
+        };
+
+    /// <summary>
+    /// Whether a probe's reply shows that the server has a module command. A module may count the arguments itself; then the login or the role is checked
+    /// first, but only after the command was found.
+    /// </summary>
+    private static bool KnowsModuleCommand(ReadOnlySpan<byte> reply) => Knows(reply) ?? reply.StartsWith("-"u8);
+
+    private static bool? Knows(ReadOnlySpan<byte> reply)
+    {
+        if (reply.StartsWith("-ERR unknown command"u8))
+        {
+            return false;
+        }
+
+        return reply.StartsWith("-ERR wrong number of arguments"u8) ? true : null;
+    }
+}

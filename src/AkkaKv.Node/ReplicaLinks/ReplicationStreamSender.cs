@@ -1,0 +1,424 @@
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>
+/// Sends one attached replica the snapshot, if it needs one, and then the stream from its offset. It runs outside the keyspace. It requests the next piece of
+/// the snapshot only when the socket can take more, and queues more of the stream only when the last piece is sent. So a slow or stalled replica delays no
+/// other.
+/// </summary>
+internal sealed class ReplicationStreamSender
+{
+    /// <summary>The most bytes handed to the replica's connection at a time.</summary>
+    private const int PieceMax = 256 * 1024;
+
+    /// <summary>While at least this many bytes are unsent, no more of the snapshot is requested.</summary>
+    private const int UnsentMax = 4 * 1024 * 1024;
+
+    /// <summary>The lock that excludes <see cref="TrySendHere"/> while the replica's actor handles a message.</summary>
+    private readonly Lock _gate = new();
+    private readonly Machine _machine;
+    private readonly SharedReplicaLinkState _feed;
+    private readonly string _directory;
+    private readonly AttachedReplicas _replicas;
+    private readonly IMailbox _keyspace;
+    private readonly ILinkActor _actor;
+    private readonly OutputBuffer _output = new();
+    private readonly List<ReadOnlyMemory<byte>> _segments = [];
+    private ReplicationCursor? _cursor;
+    private StreamCompatibilityFilter? _screen;
+    private int _awaitsDrain;
+    private SnapshotSpool? _spool;
+    private bool _sendsSnapshot;
+    private bool _awaitsPiece;
+    private bool _hasLastPiece;
+    private bool _streams;
+    private bool _isRefused;
+    private long _snapshotBytes;
+    private long _takenBefore;
+
+    /// <param name="feed">The replica's state, shared with the keyspace.</param>
+    /// <param name="replicas">The keyspace's list of attached replicas, which is reached only by messages.</param>
+    /// <param name="directory">The directory for temporary files.</param>
+    /// <param name="context">The data node's services that replication uses.</param>
+    /// <param name="actor">The actor that runs the replica's feeder.</param>
+    public ReplicationStreamSender(SharedReplicaLinkState feed, AttachedReplicas replicas, string directory, ReplicationContext context, ILinkActor actor) =>
+        (_feed, _replicas, _directory, _machine, _keyspace, _actor) = (feed, replicas, directory, context.Machine, context.Actors.Keyspace, actor);
+
+    /// <summary>Called when the replica's actor has started.</summary>
+    public void Start()
+    {
+        _feed.Connection.Drained += PostDrained;
+        Step(ReplicaInput.WaitingForSnapshot.Instance);
+        ArmTimer();
+    }
+
+    /// <summary>Called when the replica's actor has stopped.</summary>
+    public void Stop()
+    {
+        lock (_gate)
+        {
+            _streams = false;
+        }
+
+        _feed.Connection.Drained -= PostDrained;
+        _feed.Connection.Close();
+        _spool?.Dispose();
+        _keyspace.Post(new ReplicaKeyspaceWork.ReplicaActorStopped(_replicas, _feed));
+    }
+
+    /// <summary>
+    /// Sends the rest of the stream on the calling thread. Returns false if that is more than <paramref name="bytesMax"/>, or needs the actor for another
+    /// reason.
+    /// </summary>
+    public bool TrySendHere(int bytesMax)
+    {
+        if (!_gate.TryEnter())
+        {
+            return false;
+        }
+
+        try
+        {
+            if (!_streams || _screen is not null || _cursor is not { IsOverrun: false } cursor || _feed.Connection.UnsentBytes > 0
+                || cursor.CountUnread() > bytesMax)
+            {
+                return false;
+            }
+
+            SendPiece(cursor);
+            return true;
+        }
+        finally
+        {
+            _gate.Exit();
+        }
+    }
+
+    /// <summary>Handles a message to the replica's actor.</summary>
+    public void Handle(ReplicaMessage message)
+    {
+        using var held = _gate.EnterScope();
+        switch (message)
+        {
+            case ReplicaMessage.StreamAppended:
+                OnWake();
+                break;
+            case ReplicaMessage.OffsetAcknowledged acked:
+                Step(new ReplicaInput.ReplicaAckReceived(acked.Offset));
+                break;
+            case ReplicaMessage.BeginReplicaSync begin:
+                OnBegin(begin);
+                break;
+            case ReplicaMessage.RefuseReplicaSync refuse:
+                _isRefused = true;
+                Step(new ReplicaInput.PsyncRefused(refuse.Error));
+                break;
+            case ReplicaMessage.SnapshotChunk piece:
+                OnPiece(piece);
+                break;
+            case ReplicaMessage.SendQueueDrained:
+                OnDrained();
+                break;
+            case ReplicaMessage.ReplicaTimerTick:
+                OnTick();
+                break;
+        }
+    }
+
+    /// <summary>Notifies the replica's actor that the send queue is empty. Runs on the sending thread.</summary>
+    private void PostDrained()
+    {
+        if (Interlocked.Exchange(ref _awaitsDrain, 0) == 1)
+        {
+            _actor.Mailbox.Post(ReplicaMessage.SendQueueDrained.Instance);
+        }
+    }
+
+    private void OnBegin(ReplicaMessage.BeginReplicaSync begin)
+    {
+        _cursor = begin.Cursor;
+        _screen = _feed.Dialect == Dialect.Current ? null : new StreamCompatibilityFilter(_feed.Dialect);
+        Step(begin.Decided);
+        if (!begin.Decided.Decision.IsContinue)
+        {
+            BeginSnapshot();
+        }
+
+        ArmTimer();
+    }
+
+    private void OnWake()
+    {
+        _feed.ClearWakeFlag();
+        Pump();
+    }
+
+    private void OnDrained()
+    {
+        if (_sendsSnapshot)
+        {
+            ContinueSnapshot();
+        }
+
+        Pump();
+    }
+
+    /// <summary>A replica that does not support the EOF marker needs the length first, so its snapshot is sent only when it is complete.</summary>
+    private void BeginSnapshot()
+    {
+        if (_feed.Session.Handshake.UnderstandsEndMark)
+        {
+            Step(new ReplicaInput.SnapshotReady(null, _feed.EndMark));
+            return;
+        }
+
+        if (TrySpool(() => _spool = new SnapshotSpool(_machine.Disk, _directory, _feed.Number)))
+        {
+            AskForPiece();
+        }
+    }
+
+    private void OnPiece(ReplicaMessage.SnapshotChunk piece)
+    {
+        _awaitsPiece = false;
+        _hasLastPiece = piece.IsLast;
+        _snapshotBytes += piece.Bytes.Length;
+        if (_spool is { } spool)
+        {
+            if (!TrySpool(() => spool.Write(piece.Bytes)))
+            {
+                return;
+            }
+
+            if (_hasLastPiece)
+            {
+                Step(new ReplicaInput.SnapshotReady(spool.Length, _feed.EndMark));
+            }
+            else
+            {
+                AskForPiece();
+            }
+
+            return;
+        }
+
+        _feed.Send(piece.Bytes);
+        ContinueSnapshot();
+    }
+
+    private void ContinueSnapshot()
+    {
+        if (_awaitsPiece)
+        {
+            return;
+        }
+
+        if (!_hasLastPiece)
+        {
+            if (TakesMore())
+            {
+                AskForPiece();
+            }
+
+            return;
+        }
+
+        while (_spool is { IsAtEnd: false } spool)
+        {
+            if (!TakesMore() || !TrySpool(() => spool.ReadTo(_output)))
+            {
+                return;
+            }
+
+            _feed.Send(_output);
+        }
+
+        if (WaitsForNetwork())
+        {
+            return;
+        }
+
+        _sendsSnapshot = false;
+        Step(ReplicaInput.SnapshotSent.Instance);
+    }
+
+    /// <summary>Whether the connection can take more of the snapshot. If not, <see cref="ReplicaMessage.SendQueueDrained"/> follows when it can.</summary>
+    private bool TakesMore() => _feed.Connection.UnsentBytes < UnsentMax || !WaitsForNetwork();
+
+    /// <summary>Runs an operation on the spooled snapshot. On a disk error it closes the connection and returns false; the replica must reconnect.</summary>
+    private bool TrySpool(Action act)
+    {
+        try
+        {
+            act();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            _actor.Log.Error("No snapshot for replica {0}: it needs the length in advance, and the temporary file for that failed: {1}. "
+                + "Free some space, or repair the disk", _feed.Connection.PeerName, e.Message);
+            _sendsSnapshot = false;
+            _feed.Connection.Close();
+            return false;
+        }
+    }
+
+    private void AskForPiece()
+    {
+        // Yield here, where no client waits for this thread. Otherwise the system would preempt the thread in the middle of a snapshot piece, inside the keyspace actor, and every client would wait for milliseconds.
+        _actor.YieldProcessor();
+        _awaitsPiece = true;
+        _keyspace.Post(new ReplicaKeyspaceWork.SnapshotChunkRequest(_replicas, _feed));
+    }
+
+    private void OnTick()
+    {
+        if (_feed.TakeAck() is { } ackedAtMs)
+        {
+            _feed.Session.Step(ackedAtMs, ReplicaInput.KeepAliveReceived.Instance, []);
+        }
+
+        var taken = _snapshotBytes - _feed.Connection.UnsentBytes;
+        if (_sendsSnapshot && taken > _takenBefore)
+        {
+            Step(ReplicaInput.SnapshotProgressed.Instance);
+        }
+
+        _takenBefore = taken;
+        Step(new ReplicaInput.ReplicaSessionTick(_cursor?.CountUnread() ?? 0, _cursor is { IsOverrun: true }));
+        Pump();
+        ArmTimer();
+    }
+
+    private void ArmTimer()
+    {
+        var delayMs = Math.Max(1, _feed.Session.NextDeadline - _machine.Clock.MonotonicMs);
+        if (_feed.Session.State != ReplicaState.Closed)
+        {
+            _actor.StartTimer(ReplicaMessage.ReplicaTimerTick.Instance, TimeSpan.FromMilliseconds(delayMs));
+        }
+    }
+
+    private void Step(ReplicaInput input)
+    {
+        List<ReplicaEffect> outbox = [];
+        _feed.Session.Step(_machine.Clock.MonotonicMs, input, outbox);
+        foreach (var effect in outbox)
+        {
+            Perform(effect);
+        }
+    }
+
+    private void Perform(ReplicaEffect effect)
+    {
+        switch (effect)
+        {
+            case ReplicaEffect.SendBytesToReplica send:
+                _output.Write(send.Bytes.Span);
+                _feed.Send(_output);
+                break;
+            case ReplicaEffect.SendSnapshot:
+                _sendsSnapshot = true;
+                _spool?.Rewind();
+                ContinueSnapshot();
+                break;
+            case ReplicaEffect.StartStream:
+                _streams = true;
+                _feed.Streamer = this;
+                Pump();
+                break;
+            case ReplicaEffect.ReplicaStateChanged changed:
+                _keyspace.Post(new ReplicaKeyspaceWork.ReplicaStateUpdate(_replicas, _feed, changed.State));
+                break;
+            case ReplicaEffect.ReplicaOffsetAcknowledged:
+                // Nothing to do: REPLCONF ACK arrives at the keyspace, which has already recorded it.
+                break;
+            case ReplicaEffect.CloseReplicaLink close:
+                Close(close);
+                break;
+        }
+    }
+
+    private void Close(ReplicaEffect.CloseReplicaLink close)
+    {
+        // A refused replica comes back every second, and the keyspace has logged why.
+        if (!_isRefused)
+        {
+            _actor.Log.Info("Connection with replica {0} closed: {1}", _feed.Connection.PeerName, close.Reason);
+        }
+
+        _streams = false;
+        if (close.AfterSending)
+        {
+            _feed.Connection.CloseWhenSent();
+        }
+        else
+        {
+            _feed.Connection.Close();
+        }
+    }
+
+    private void Pump()
+    {
+        while (_streams && _cursor is { } cursor && !WaitsForNetwork())
+        {
+            if (cursor.IsOverrun)
+            {
+                Step(new ReplicaInput.ReplicaSessionTick(0, true));
+                return;
+            }
+
+            if (!SendPiece(cursor))
+            {
+                return;
+            }
+
+            if (_screen?.Obstacle is { } obstacle)
+            {
+                _keyspace.Post(new ReplicaKeyspaceWork.UnsupportedCommandFound(_replicas, _feed, obstacle, cursor.Offset));
+                Step(ReplicaInput.UnsupportedCommand.Instance);
+                return;
+            }
+        }
+    }
+
+    /// <summary>Sends the replica the next piece of the replication stream. Returns false at the end of the stream.</summary>
+    private bool SendPiece(ReplicationCursor cursor)
+    {
+        _segments.Clear();
+        if (cursor.Peek(_segments, PieceMax) == 0)
+        {
+            return false;
+        }
+
+        foreach (var segment in _segments)
+        {
+            _output.Write(segment.Span[..(_screen?.Pass(segment.Span) ?? segment.Length)]);
+        }
+
+        cursor.Advance((int)_output.Length);
+        if (!_output.IsEmpty)
+        {
+            _feed.Send(_output);
+        }
+
+        return true;
+    }
+
+    /// <summary>Whether some bytes for the replica are still unsent. If so, <see cref="ReplicaMessage.SendQueueDrained"/> follows.</summary>
+    private bool WaitsForNetwork()
+    {
+        if (_feed.Connection.UnsentBytes == 0)
+        {
+            return false;
+        }
+
+        Volatile.Write(ref _awaitsDrain, 1);
+
+        // The connection's send queue may have emptied before the flag that requests a notification was set.
+        return _feed.Connection.UnsentBytes > 0 || Interlocked.Exchange(ref _awaitsDrain, 0) == 0;
+    }
+}

@@ -1,0 +1,241 @@
+using AkkaKv.Node.Durability;
+using AkkaKv.Persistence.Aof;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>Connects the keyspace with the open <see cref="AofStream"/>: hands the commands of each keyspace message to the writer, and passes the writer's progress on to the clients, the master and the quorum that wait for it. Used only inside the keyspace actor.</summary>
+internal sealed class AofCommitCoordinator
+{
+    /// <summary>How long a shutdown waits for the disk.</summary>
+    private static readonly TimeSpan FlushTimeMax = TimeSpan.FromSeconds(30);
+
+    private readonly SavingContext _context;
+    private readonly ISavingHost _host;
+    private readonly CommitGate _commits;
+    private readonly Action _needsRewrite;
+    private readonly AofMonitor _monitor;
+    private readonly AofProgress _progress;
+    private readonly GroupCommitFsync _atRoundEnd;
+    private readonly FsyncedOffsets _fsyncedOffsets = new();
+    private readonly FsyncedOffsets _keptOffsets = new();
+    private FsyncPolicy _policy;
+    private bool _hasTimestamps;
+    private bool _keepsByFsync;
+
+    /// <param name="context">The data node's services for saving and loading.</param>
+    /// <param name="policy">The <c>appendfsync</c> setting.</param>
+    /// <param name="hasTimestamps">The <c>aof-timestamp-enabled</c> setting.</param>
+    /// <param name="commits">Holds the replies that wait for the append-only file.</param>
+    /// <param name="needsRewrite">Called repeatedly while the disk works again but the file may lack acknowledged writes.</param>
+    public AofCommitCoordinator(SavingContext context, FsyncPolicy policy, bool hasTimestamps, CommitGate commits, Action needsRewrite)
+    {
+        (_context, _host, _commits, _needsRewrite) = (context, context.Host, commits, needsRewrite);
+        (_policy, _hasTimestamps) = (policy, hasTimestamps);
+        _monitor = new AofMonitor(context.Log);
+        _progress = new AofProgress(context.Keyspace, OnProgress);
+        _atRoundEnd = new GroupCommitFsync(context.Machine.Network, context.Keyspace, Fsync);
+    }
+
+    /// <summary>The open stream to the append-only file, or null.</summary>
+    public AofStream? Stream { get; private set; }
+
+    /// <summary>The replication offset up to which the file is fsynced.</summary>
+    public long FsyncedReplicationOffset => _fsyncedOffsets.Reached;
+
+    /// <summary>The replication offset that the file has reached, and its durability level according to <c>appendfsync</c>.</summary>
+    /// <remarks>
+    /// After a failed fsync the system may drop the pages that it could not write. Until the file is rewritten, only memory is certain to have every write.
+    /// </remarks>
+    public (long Offset, DurabilityLevel By) Kept => (_keptOffsets.Reached,
+        Stream is { HasUnrepairedFsyncFailure: true } ? DurabilityLevel.Memory : _keepsByFsync ? DurabilityLevel.Disk : DurabilityLevel.System);
+
+    /// <inheritdoc cref="AofMonitor.Delays"/>
+    public long Delays => _monitor.Delays;
+
+    /// <summary>Applies a changed <c>appendfsync</c> setting.</summary>
+    public void SetPolicy(FsyncPolicy policy)
+    {
+        _policy = policy;
+        if (Stream is not { } stream)
+        {
+            return;
+        }
+
+        stream.Writer.Policy = policy;
+        stream.Writer.Wake();
+    }
+
+    /// <summary>Applies a changed <c>aof-timestamp-enabled</c> setting.</summary>
+    public void SetTimestamps(bool hasTimestamps)
+    {
+        _hasTimestamps = hasTimestamps;
+        if (Stream is { } stream)
+        {
+            stream.HasTimestamps = hasTimestamps;
+        }
+    }
+
+    /// <summary>
+    /// Ends the open stream of commands and begins a new stream in the given append-only file. No reply waits for the new stream before
+    /// <see cref="CommitGate.Use"/>.
+    /// </summary>
+    public void Open(IAofFile file)
+    {
+        Close();
+        _progress.Reset();
+        _atRoundEnd.Reset();
+        Stream = new AofStream(_context.Machine, file, _policy, _progress.Notify) { HasTimestamps = _hasTimestamps };
+        _host.Engine.Propagation.ForgetSelectedDatabase();
+        _monitor.Reset();
+    }
+
+    /// <summary>Ends the open stream to the append-only file without waiting for the disk.</summary>
+    public void Close()
+    {
+        _commits.Use(null);
+        _fsyncedOffsets.Reset();
+        _keptOffsets.Reset();
+        Stream?.End();
+        Stream = null;
+    }
+
+    /// <summary>
+    /// Ends the stream at a shutdown that does not wait for the disk. Replies that still wait for the file are never sent, because they would acknowledge
+    /// writes that may be lost.
+    /// </summary>
+    public void Abandon()
+    {
+        _commits.ReleaseReady();
+        Stream?.End();
+        Stream = null;
+    }
+
+    /// <summary>Runs the periodic work of the append-only file's stream; call several times a second.</summary>
+    /// <param name="nowMs">The time at which the keyspace handles its current message, in milliseconds.</param>
+    /// <param name="isFsyncSuspended">Whether <c>no-appendfsync-on-rewrite</c> applies now.</param>
+    public void Cron(long nowMs, bool isFsyncSuspended)
+    {
+        if (Stream is not { } stream)
+        {
+            return;
+        }
+
+        stream.Writer.IsFsyncSuspended = isFsyncSuspended;
+        AofMonitor.ObserveLatency(stream, _host.Engine, nowMs);
+        OnProgress();
+    }
+
+    /// <summary>After each keyspace message, hands its commands to the append-only file's writer.</summary>
+    /// <param name="replicationOffset">The replication offset after the keyspace message.</param>
+    /// <param name="isComplete">Whether the append-only files have all data from before the current stream began.</param>
+    public void EndTurn(long replicationOffset, bool isComplete)
+    {
+        if (Stream is not { } stream)
+        {
+            return;
+        }
+
+        if (_host.GetAofPosition() is { } position)
+        {
+            stream.AppendPosition(position);
+            stream.Writer.TryWriteHere();
+
+            // Bytes written before appendfsync became "always" may not be fsynced yet.
+            if (stream.IsAlways && !_keepsByFsync)
+            {
+                _keptOffsets.Reset();
+            }
+
+            _keepsByFsync = stream.IsAlways;
+            _keptOffsets.Note(stream.EndOffset, replicationOffset, stream.AnswerableOffset);
+            if (_keptOffsets.Reached < replicationOffset)
+            {
+                stream.Writer.Await();
+            }
+        }
+
+        if (isComplete)
+        {
+            // Call Await before reading the offset, so that any later progress of the writer is reported.
+            if (_host.AwaitsFsync)
+            {
+                stream.Writer.Await();
+            }
+
+            _fsyncedOffsets.Note(stream.EndOffset, replicationOffset, stream.DurableOffset);
+        }
+
+        // A replica leaves the fsync to the writer, so that it can keep applying the stream meanwhile.
+        if (_host.Engine.Replication.IsReplica || !_atRoundEnd.Takes(stream))
+        {
+            stream.EndTurn();
+        }
+
+        // The writer reports an error only once, and it may have failed since the current keyspace message began.
+        if (!_commits.IsEmpty && stream.Writer.Error is not null)
+        {
+            _commits.ReleaseReady();
+        }
+    }
+
+    /// <summary>With a quorum, appends the current replication position to the file's stream.</summary>
+    public void AppendPosition()
+    {
+        if (Stream is { } stream && _host.GetAofPosition() is { } position)
+        {
+            stream.AppendPosition(position);
+        }
+    }
+
+    /// <summary>Blocks until the whole stream is fsynced. Returns the error, or null.</summary>
+    public string? Flush()
+    {
+        if (Stream is not { } stream)
+        {
+            return null;
+        }
+
+        AppendPosition();
+        var error = stream.Writer.Flush(stream.EndOffset, FlushTimeMax);
+        _commits.ReleaseReady();
+        return error;
+    }
+
+    /// <summary>With <c>appendfsync always</c>, fsyncs the clients' writes as a separate keyspace message and sends their replies.</summary>
+    private void Fsync()
+    {
+        if (Stream is not { } stream)
+        {
+            return;
+        }
+
+        if (stream.Writer.TryFsyncHere())
+        {
+            OnProgress();
+        }
+        else
+        {
+            _atRoundEnd.Leave(stream);
+        }
+    }
+
+    private void OnProgress()
+    {
+        if (Stream is not { } stream)
+        {
+            return;
+        }
+
+        if (_monitor.Observe(stream) && stream.HasUnrepairedFsyncFailure)
+        {
+            _needsRewrite();
+        }
+
+        _commits.ReleaseReady();
+        _host.Engine.Events.FsyncProgressed(_context.UnixMs);
+        if (_commits.IsEmpty && !_host.AwaitsFsync)
+        {
+            stream.Writer.AwaitNothing();
+        }
+    }
+}

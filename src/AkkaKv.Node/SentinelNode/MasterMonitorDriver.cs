@@ -1,0 +1,243 @@
+using System.Text;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>
+/// Steps a <see cref="MasterMonitor"/> and performs its effects in order. When its state must be durable first, later effects wait until the sentinel has
+/// written it.
+/// </summary>
+/// <param name="monitor">The state machine that monitors one master.</param>
+/// <param name="links">The monitor's connections to data nodes.</param>
+/// <param name="sentinel">The sentinel's mailbox, which saves the monitor's state and carries messages to peers, nodes and clients.</param>
+/// <param name="slotMap">Returns the version of the last slot map that the sentinel accepted.</param>
+/// <param name="turns">The actor's timers.</param>
+/// <param name="clock">The sentinel's clock.</param>
+internal sealed class MasterMonitorDriver(MasterMonitor monitor, MonitorLinks links, IMailbox sentinel, Func<long> slotMap, IActorWorkScheduler turns, IClock clock)
+{
+    /// <summary>
+    /// How long all of a monitor's effects wait for the disk. After that, the effects that reveal no unsaved state go ahead: a full disk must not make a master
+    /// look dead or end its lease.
+    /// </summary>
+    private const long DiskWaitMaxMs = 100;
+
+    private readonly SentinelOutbox _outbox = new();
+    private readonly Queue<object> _todo = new();
+    private readonly Dictionary<HostPort, IMailbox> _masters = [];
+    private long _timerAt = long.MaxValue;
+    private long _lastTicket;
+    private long _awaitedTicket;
+    private long _awaitedSince;
+    private bool _isDiskLate;
+    private LeaseGrant? _lastGrant;
+
+    /// <summary>Passes an input to the master's monitor, and performs the resulting effects.</summary>
+    public void Step(SentinelInput input)
+    {
+        monitor.Step(clock.SentinelMs(), input, _outbox);
+        Flush();
+    }
+
+    /// <summary>Executes a client's command. The reply is queued behind the command's effects, so a vote is durable before it is reported.</summary>
+    public void OnCommand(ExecuteCommand command)
+    {
+        var output = new OutputBuffer();
+        var reply = new ReplyWriter(output) { RespVersion = command.RespVersion };
+        MasterCommands.Execute(monitor, clock.SentinelMs(), command.Request, reply, _outbox);
+        var isChange = _outbox.Any(effect => effect is PersistMasterState);
+        TakeOver();
+        var isVote = SentinelSubcommand.Find(command.Request[1]) is { Target: SentinelCommandTarget.MasterByAddress };
+        PerformOrKeep(new QueuedCommandReply(new CommandAnswered(command.Ticket, monitor.Name, output.ToArray()), isChange, isVote));
+        output.Clear();
+        Perform();
+        ScheduleDeadline();
+    }
+
+    /// <summary>Handles a master's message that requests its lease, returns the lease, or asks for a replacement.</summary>
+    public void OnLeaseMessage(LeaseMessageForwarded forwarded)
+    {
+        if (forwarded.Message is LeaseRequest request)
+        {
+            _masters[request.Address] = forwarded.Master;
+        }
+
+        Step(new LeaseMessageArrived(forwarded.Message));
+    }
+
+    /// <summary>Resumes the monitor's waiting effects after its state was saved.</summary>
+    public void OnPersisted(StatePersisted persisted)
+    {
+        if (persisted.Ticket == _awaitedTicket)
+        {
+            (_awaitedTicket, _isDiskLate) = (0, false);
+        }
+
+        Perform();
+    }
+
+    /// <summary>Handles a failed save. A client that made a change gets an error now, instead of waiting while the disk is full. Votes are withheld.</summary>
+    public void OnNotPersisted(StateNotPersisted failed)
+    {
+        if (_awaitedTicket == 0)
+        {
+            return;
+        }
+
+        _isDiskLate = true;
+        for (var count = _todo.Count; count > 0; count--)
+        {
+            var effect = _todo.Dequeue();
+            if (effect is QueuedCommandReply { IsChange: true, IsVote: false } answer)
+            {
+                sentinel.Post(answer.Answered with { Reply = Encoding.UTF8.GetBytes($"-{SentinelCommands.NotSaved(failed.Problem)}\r\n") });
+            }
+            else
+            {
+                PerformOrKeep(effect);
+            }
+        }
+    }
+
+    private void Flush()
+    {
+        TakeOver();
+        Perform();
+        ScheduleDeadline();
+    }
+
+    private void TakeOver()
+    {
+        if (!_isDiskLate && _awaitedTicket != 0 && clock.SentinelMs() - _awaitedSince >= DiskWaitMaxMs)
+        {
+            _isDiskLate = true;
+            // Queued effects go first, because a PING is refused before AUTH.
+            for (var count = _todo.Count; count > 0; count--)
+            {
+                PerformOrKeep(_todo.Dequeue());
+            }
+        }
+        foreach (var effect in _outbox)
+        {
+            PerformOrKeep(effect);
+        }
+
+        _outbox.Clear();
+    }
+
+    private void PerformOrKeep(object effect)
+    {
+        if (_isDiskLate && IsSafeBeforeSave(effect))
+        {
+            Perform(effect);
+        }
+        else
+        {
+            _todo.Enqueue(effect);
+        }
+    }
+
+    /// <summary>Whether an effect may run before the monitor's latest decisions are saved, because it reveals nothing that a restart could lose.</summary>
+    private bool IsSafeBeforeSave(object effect) => effect switch
+    {
+        OpenLink or CloseLink => true,
+        SendCommand send => send.Tag is SentCommandPurpose.Introduction or SentCommandPurpose.Ping or SentCommandPurpose.Info,
+        GrantLease grant => IsRenewal(grant.Grant),
+        QueuedCommandReply answer => !answer.IsChange && !answer.IsVote,
+        _ => false,
+    };
+
+    /// <summary>A quorum epoch is granted only once, so a new one must be saved first, even for the current lease holder.</summary>
+    private bool IsRenewal(LeaseGrant grant) =>
+        _lastGrant is { } last && (grant.RunId, grant.Epoch, grant.IsEstablished) == (last.RunId, last.Epoch, last.IsEstablished);
+
+    private void Perform()
+    {
+        while (_awaitedTicket == 0 && _todo.TryDequeue(out var effect))
+        {
+            Perform(effect);
+        }
+    }
+
+    private void Perform(object effect)
+    {
+        switch (effect)
+        {
+            case OpenLink open:
+                links.Open(open);
+                break;
+            case CloseLink close:
+                links.Close(close.Link);
+                break;
+            case SendCommand send:
+                links.Send(send);
+                break;
+            case GrantLease grant:
+                _lastGrant = grant.Grant;
+                _masters[grant.Address].Post(slotMap() is var version && version > 0 ? grant.Grant with { SlotMap = version } : grant.Grant);
+                break;
+            case PersistMasterState persist:
+                _awaitedTicket = ++_lastTicket;
+                _awaitedSince = clock.SentinelMs();
+                sentinel.Post(new PersistState(TakeNewest(persist).State, _awaitedTicket));
+                break;
+            case QueuedCommandReply answer:
+                sentinel.Post(answer.Answered);
+                break;
+            default:
+                // Forward messages to peers, events, announcements and replies to the sentinel, which knows their receivers.
+                sentinel.Post(effect);
+                break;
+        }
+    }
+
+    /// <summary>
+    /// Each state replaces the previous one, so all queued states share one write. The effects between them then run after a newer state is durable, as if the
+    /// network had delayed them.
+    /// </summary>
+    private PersistMasterState TakeNewest(PersistMasterState newest)
+    {
+        for (var count = _todo.Count; count > 0; count--)
+        {
+            var effect = _todo.Dequeue();
+            if (effect is PersistMasterState later)
+            {
+                newest = later;
+            }
+            else
+            {
+                _todo.Enqueue(effect);
+            }
+        }
+
+        return newest;
+    }
+
+    /// <summary>
+    /// Most steps keep or postpone the deadline, so the timer is reset only for an earlier one. An early timer costs one step, which is cheaper than a new
+    /// timer per step.
+    /// </summary>
+    private void ScheduleDeadline()
+    {
+        if (monitor.NextDeadline >= _timerAt)
+        {
+            return;
+        }
+
+        _timerAt = monitor.NextDeadline;
+        turns.SetDeadline(nameof(MasterMonitorDriver), _timerAt, clock.SentinelMs(), OnDeadline);
+    }
+
+    private void OnDeadline()
+    {
+        _timerAt = long.MaxValue;
+        Step(MonitorTimerElapsed.Instance);
+    }
+
+    /// <summary>A reply that is queued behind the effects of its command.</summary>
+    /// <param name="Answered">The monitor's reply to a client's command.</param>
+    /// <param name="IsChange">Whether the command changed state that must be saved.</param>
+    /// <param name="IsVote">Whether the reply may reveal this sentinel's vote, which must be durable before it is revealed.</param>
+    private sealed record QueuedCommandReply(CommandAnswered Answered, bool IsChange, bool IsVote);
+}

@@ -1,0 +1,110 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Persistence.Files;
+
+/// <summary>Writes selected keys of a snapshot, in chunks, as commands that recreate them on another server. Like <see cref="SnapshotDump"/> it runs on the keyspace thread, and requests are executed between chunks.</summary>
+/// <param name="snapshot">A point-in-time snapshot of all keys.</param>
+/// <param name="isWanted">Selects the keys to write.</param>
+/// <param name="nowMs">The time in Unix milliseconds. Keys that had expired by then are left out.</param>
+/// <param name="clock">The clock that limits the time spent on each piece of output.</param>
+/// <param name="workers">The worker threads that free the snapshot.</param>
+public sealed class SnapshotCommandDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bool> isWanted, long nowMs, IClock clock, IWorkers workers)
+{
+    private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(1);
+
+    private const int PieceBytesMax = 256 * 1024;
+    private const int StepsPerClockCheck = 64;
+
+    private readonly OutputBuffer _output = new();
+    private KeyCommandWriter? _commands;
+    private bool _isInside;
+
+    /// <summary>Whether short strings are batched into MSET commands.</summary>
+    public bool GathersStrings { get; init; } = true;
+
+    /// <summary>Whether the access clocks of the keys are LFU counters.</summary>
+    public bool CountsUses { get; init; }
+
+    /// <summary>Whether all keys have been written.</summary>
+    public bool IsComplete { get; private set; }
+
+    /// <summary>The number of keys written so far.</summary>
+    public long KeyCount { get; private set; }
+
+    /// <summary>The number of commands written so far.</summary>
+    public long CommandCount => _commands?.Count ?? 0;
+
+    /// <summary>Writes keys for about a millisecond and returns that chunk of commands, which may be empty.</summary>
+    public OutputBuffer WritePiece()
+    {
+        _commands ??= new KeyCommandWriter(_output);
+        var start = clock.Nanoseconds;
+        var dump = this;
+        while (!IsComplete && _output.Length < PieceBytesMax && clock.Since(start) < SliceTime)
+        {
+            IsComplete = snapshot.Continue(
+                StepsPerClockCheck,
+                ref dump,
+                static (ref SnapshotCommandDump it, int database, Entry entry) => it.Write(database, entry),
+                static (ref SnapshotCommandDump it, int database, in SnapshotPart part) => it.Write(database, part));
+        }
+
+        _commands.FlushStrings();
+        var piece = new OutputBuffer();
+        _output.MoveTo(piece);
+        return piece;
+    }
+
+    /// <summary>Abandons the unwritten keys, so that the snapshot preserves no more old values. <see cref="Clear"/> finishes the cleanup.</summary>
+    public void Abandon() => snapshot.Abandon();
+
+    /// <summary>Runs one slice of the cleanup of an abandoned or completed snapshot. Returns true when it is done and its memory is being freed.</summary>
+    public bool Clear() => SnapshotDump.Clear(snapshot, clock, workers);
+
+    private void Write(int database, Entry entry)
+    {
+        if (!isWanted(entry.Key) || entry.IsExpired(nowMs))
+        {
+            return;
+        }
+
+        KeyCount++;
+        _commands!.Select(database);
+        if (GathersStrings)
+        {
+            _commands.Gather(entry);
+        }
+        else
+        {
+            _commands.Write(entry);
+        }
+
+        _commands.Attributes.AddKey(entry, ValueTypes.Of(entry.Type).IsExpanded(entry), CountsUses);
+    }
+
+    private void Write(int database, in SnapshotPart part)
+    {
+        if (part.Kind == SnapshotPartKind.Start)
+        {
+            _isInside = isWanted(part.Key.Key) && !part.Key.IsExpired(nowMs);
+            KeyCount += _isInside ? 1 : 0;
+        }
+
+        if (!_isInside)
+        {
+            return;
+        }
+
+        _commands!.Select(database);
+        _commands.Write(part);
+        if (part.Kind == SnapshotPartKind.End)
+        {
+            _commands.Attributes.AddKey(part.Key, isExpanded: true, CountsUses);
+        }
+    }
+}

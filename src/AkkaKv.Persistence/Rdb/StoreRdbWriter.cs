@@ -1,0 +1,158 @@
+using System.Buffers;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Snapshots;
+
+namespace AkkaKv.Persistence.Rdb;
+
+/// <summary>
+/// Writes a snapshot of all databases as an RDB, one slice at a time. Between slices, commands can be executed and the output so far can be sent.
+/// </summary>
+public sealed class StoreRdbWriter
+{
+    // The limit on snapshot steps per slice. Empty buckets cost time too, so a slice without any output must also end.
+    private const int StepsPerSlice = 1024;
+
+    private readonly StoreSnapshot _snapshot;
+    private readonly RdbWriter _writer;
+    private readonly ValueWriter _values;
+    private readonly IAccessClockConverter? _use;
+    private readonly HashSet<int> _begun = [];
+    private readonly List<IncompatibleKey> _newerKeys = [];
+    private readonly bool _isForValkey;
+
+    private int _database = -1;
+    private bool _isInValkeyHash;
+
+    /// <summary>Writes the RDB's preamble; <see cref="Continue"/> writes the keys.</summary>
+    /// <param name="snapshot">The snapshot to write. From now on only this dump may advance it; its owner disposes it.</param>
+    /// <param name="output">The buffer that receives the RDB.</param>
+    /// <param name="preamble">The RDB's fields about the server.</param>
+    /// <param name="format">The RDB format options; by default those for a replica.</param>
+    public StoreRdbWriter(StoreSnapshot snapshot, IBufferWriter<byte> output, RdbPreamble preamble, RdbFormat? format = null)
+    {
+        _snapshot = snapshot;
+        format ??= RdbFormat.Stream;
+        (_use, _isForValkey) = (format.Use, format.IsForValkey);
+        _writer = new RdbWriter(output, format.Checksum, format.Compress);
+        _values = new ValueWriter(_writer.Output);
+        preamble.WriteTo(_writer, snapshot.HashSeed, _isForValkey);
+        _writer.Flush();
+        if (IncompatibleKey.OfLibraries(preamble.FunctionLibraries) is { } library)
+        {
+            _newerKeys.Add(library);
+        }
+
+        if (IncompatibleKey.OfIndexes(preamble.IndexDefinitions) is { } index)
+        {
+            _newerKeys.Add(index);
+        }
+    }
+
+    /// <summary>True once the end of the RDB is written.</summary>
+    public bool IsFinished { get; private set; }
+
+    /// <summary>The number of keys written to the RDB so far.</summary>
+    public long KeyCount { get; private set; }
+
+    /// <summary>For each <see cref="ValueFeature"/> written so far, the first key that has it.</summary>
+    public IReadOnlyList<IncompatibleKey> NewerKeys => _newerKeys;
+
+    /// <summary>The number of RDB bytes written so far.</summary>
+    public long Written => _writer.Written;
+
+    /// <summary>Writes until at least <paramref name="bytes"/> more bytes are in the buffer, about a thousand snapshot steps are done, or the RDB is finished. Returns <see cref="IsFinished"/>. A value is written whole, unless the snapshot splits it into parts.</summary>
+    public bool Continue(long bytes)
+    {
+        var enough = _writer.Written + bytes;
+        for (var steps = 0; !IsFinished && steps < StepsPerSlice && _writer.Written < enough; steps++)
+        {
+            var dump = this;
+            if (_snapshot.Continue(
+                1,
+                ref dump,
+                static (ref StoreRdbWriter it, int database, Entry entry) => it.Write(database, entry),
+                static (ref StoreRdbWriter it, int database, in SnapshotPart part) => it.WritePart(database, part)))
+            {
+                _writer.End();
+                IsFinished = true;
+            }
+        }
+
+        _writer.Flush();
+        return IsFinished;
+    }
+
+    /// <summary>Whether a value with this feature was written.</summary>
+    internal bool HasWritten(ValueFeature feature)
+    {
+        foreach (var key in _newerKeys)
+        {
+            if (key.Feature == feature)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private void Write(int database, Entry entry)
+    {
+        BeginKey(database, ValueWriter.TypeOf(entry), entry);
+        if (_isInValkeyHash)
+        {
+            ExpiringHashWriter.WriteForValkey(entry, _values);
+        }
+        else
+        {
+            _values.Write(entry);
+        }
+    }
+
+    private void WritePart(int database, in SnapshotPart part)
+    {
+        if (part.Kind == SnapshotPartKind.Start)
+        {
+            BeginKey(database, ValueWriter.TypeOf(part), part.Key);
+        }
+
+        if (_isInValkeyHash)
+        {
+            ExpiringHashWriter.WriteForValkey(part, _values);
+        }
+        else
+        {
+            _values.Write(part);
+        }
+    }
+
+    private void BeginKey(int database, byte type, Entry key)
+    {
+        // Readers accept the databases' keys in any order. Keys that were modified during the snapshot are written early.
+        if (database != _database)
+        {
+            _database = database;
+            _writer.SelectDatabase(database);
+            if (_begun.Add(database))
+            {
+                _writer.ResizeDatabase(_snapshot.KeyCount(database), _snapshot.ExpiringCount(database));
+            }
+        }
+
+        var feature = key.Type == DataType.VectorSet ? ValueFeature.VectorSet : DialectCapabilities.FeatureOf(type);
+        if (feature != ValueFeature.None && !HasWritten(feature))
+        {
+            _newerKeys.Add(new IncompatibleKey(key.Key.ToArray(), feature));
+        }
+
+        _isInValkeyHash = _isForValkey && feature == ValueFeature.FieldExpiry;
+        if (_isInValkeyHash)
+        {
+            type = ExpiringHashWriter.ValkeyType;
+        }
+
+        KeyCount++;
+        _writer.Key(
+            type, key.Key, _use?.FactsOf(key.AccessClock, key.ExpireAtMs) ?? new RdbKeyMetadata(key.ExpireAtMs, RdbKeyMetadata.None, RdbKeyMetadata.None));
+    }
+}

@@ -1,0 +1,35 @@
+using System.Text;
+using AkkaKv.Commands.Host;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Forwarding;
+
+/// <summary><c>INFO akkakv_status</c>, which the router answers itself because it is needed most when no master does.</summary>
+/// <remarks>
+/// Only a master can check a login. Without a master the client gets the redacted status, unless the masters last reported that they need no login.
+/// </remarks>
+internal static class StatusInfoResponder
+{
+    /// <summary>How long a master has to accept a new client.</summary>
+    private const long AdmissionMs = 1_000;
+
+    public static bool Is(RoutedClient client, Request request) =>
+        request is { Command.Name: "info", Transaction: null }
+            && client is { Loop.Common.Status: not null, Forwarder.Transactions.Open: null, State.IsSubscribed: false }
+        && client.Loop.Requests.Parse(request) is { Count: 2 } arguments && Ascii.EqualsIgnoreCase(arguments[1], IStatusSource.Section);
+
+    public static bool HasWaitedForMaster(RoutedClient client) =>
+        client.Loop.NowMs - client.ConnectedAtMs >= AdmissionMs || client.Forwarder.HasWaitedTooLong(client.ConnectedAtMs);
+
+    public static void Answer(RoutedClient client, Request request, bool isChecked)
+    {
+        if (request.State != RequestState.Unsent)
+        {
+            return;
+        }
+
+        var text = client.Loop.Common.Status!.Describe(isRedacted: !isChecked && !client.Loop.Shards.AreOpen);
+        client.Replies.Answer(request, Encoding.UTF8.GetBytes($"${Encoding.UTF8.GetByteCount(text)}\r\n{text}\r\n"));
+    }
+}

@@ -1,0 +1,76 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Searching;
+
+/// <summary>
+/// A client's entry in the <see cref="DefinitionChangeQueue"/>. One entry per client is enough, because requests that change index definitions run alone.
+/// </summary>
+internal sealed class IndexChangeQueueEntry(RoutedClient client)
+{
+    private LinkedListNode<DefinitionChangeQueue.QueuedDefinitionChange>? _node;
+    private Request? _request;
+    private int _generation;
+    private long _joinedAtMs;
+
+    /// <summary>Whether the client is in the queue of index definition changes, so that other clients may be waiting for it.</summary>
+    public bool IsInLine => _node is not null;
+
+    private RouterLoop Loop => client.Loop;
+
+    private DefinitionChangeQueue Line => Loop.Common.Changes;
+
+    /// <summary>
+    /// Whether it is the turn of a request that changes index definitions. If not, the request is checked again later, or gets an error if the queue does not
+    /// move.
+    /// </summary>
+    public bool TryTake(Request request)
+    {
+        var isFlush = request.Command.Name is "flushall" or "flushdb";
+        if (!isFlush && request.Command.Rule.To != RoutingTarget.IndexDefinitions)
+        {
+            return true;
+        }
+
+        LeaveIfDone();
+        if (_node is null)
+        {
+            (_node, _request, _generation, _joinedAtMs) = (Line.Join(new DefinitionChangeQueue.QueuedDefinitionChange(client, isFlush)), request,
+                request.Generation, Loop.NowMs);
+        }
+
+        if (Line.HasTurn(_node))
+        {
+            return true;
+        }
+
+        if (Loop.NowMs - Math.Max(_joinedAtMs, Line.MovedAtMs) < Math.Max(Loop.Limits.ParkTimeoutMs, Loop.Limits.HandoverTimeoutMs))
+        {
+            Loop.ReviewAtTick(client);
+        }
+        else
+        {
+            client.Replies.Fail(request, SearchErrors.EarlierChangeRuns);
+        }
+
+        return false;
+    }
+
+    /// <summary>Leaves the queue of index definition changes if the request is answered or dropped, or the client has disconnected.</summary>
+    public void LeaveIfDone()
+    {
+        if (_node is null || (!client.IsGone && _request!.Generation == _generation && _request.State != RequestState.Answered))
+        {
+            return;
+        }
+
+        // A client of another router loop must not be touched from this thread; that client notices its turn at its next tick.
+        if (Line.Leave(_node, Loop.NowMs) is { } next && next.Loop == Loop)
+        {
+            next.Review();
+        }
+
+        (_node, _request) = (null, null);
+    }
+}

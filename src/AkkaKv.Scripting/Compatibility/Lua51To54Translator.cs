@@ -1,0 +1,414 @@
+using System.Buffers;
+using System.Text;
+
+namespace AkkaKv.Scripting.Compatibility;
+
+/// <summary>
+/// Translates Lua 5.1 into equivalent Lua 5.4. Redis scripts are written for 5.1, which has no integers. So every number becomes floating-point, and operands
+/// of <c>..</c> go through a function that formats numbers as 5.1 does. Invalid 5.1 is refused with 5.1's messages. Line numbers are preserved for error
+/// messages.
+/// </summary>
+/// <remarks>This class handles statements and functions; <see cref="ExpressionTranslator"/> handles expressions.</remarks>
+internal sealed class Lua51To54Translator
+{
+    /// <summary>The name, in translated code, of the function that creates the table <c>arg</c>.</summary>
+    private const string ArgumentTable = "__arguments";
+
+    /// <summary>The name of <c>select</c> in translated code.</summary>
+    private const string Select = "__select";
+
+    /// <summary>The name, in translated code, of the function that prepares a loop's step.</summary>
+    private const string Step = "__step";
+
+    /// <summary>Functions that loop over their input or compile code, and so may run for a long time.</summary>
+    private static readonly SearchValues<string> Repeating = SearchValues.Create(["gsub", "sort", "foreach", "load", "coroutine"], StringComparison.Ordinal);
+
+    private readonly List<(int Start, int End, LuaLocalVariable? Callee)> _returnedCalls = [];
+    private readonly TextEdits _edits = new();
+    private readonly TokenStream _tokens;
+    private readonly ExpressionTranslator _expressions;
+    private bool _mayTakeLong;
+
+    private Lua51To54Translator(ReadOnlyMemory<byte> source)
+    {
+        _tokens = new TokenStream(source, _edits);
+        ReadOnlySpan<byte> text = source.Span;
+        _expressions = new ExpressionTranslator(_tokens, _edits, line => Body(isMethod: false, line))
+        {
+            HasLengths = text.IndexOf("__len"u8) >= 0,
+            HasComparisons = text.IndexOf("__lt"u8) >= 0 || text.IndexOf("__le"u8) >= 0 || text.IndexOf("__eq"u8) >= 0,
+        };
+    }
+
+    /// <summary>Translates a Lua chunk. The result is a wrapper chunk: it takes the six helper functions of translated code as arguments, and returns the translated chunk as a function.</summary>
+    /// <param name="source">The script's Lua 5.1 source.</param>
+    /// <param name="mayTakeLong">
+    /// Whether the chunk has loops, functions, or calls of functions that loop. Without these, it runs each statement at most once.
+    /// </param>
+    /// <exception cref="SyntaxException">The source is not valid Lua 5.1.</exception>
+    public static byte[] Translate(ReadOnlyMemory<byte> source, out bool mayTakeLong)
+    {
+        var translator = new Lua51To54Translator(source);
+        translator.Chunk();
+        if (translator._tokens.Current.Kind != TokenKind.EndOfText)
+        {
+            throw translator._tokens.Expected("<eof>");
+        }
+
+        translator.KeepFrames();
+        mayTakeLong = translator._mayTakeLong || Encoding.Latin1.GetString(source.Span).AsSpan().ContainsAny(Repeating);
+        return translator._edits.Apply(
+            source.Span,
+            $"local {ExpressionTranslator.OperandFunction},{ArgumentTable},{Select},{Step},{ExpressionTranslator.LengthFunction},"
+                + $"{ExpressionTranslator.CompareFunction}=... return function(...) ", "\nend");
+    }
+
+    /// <summary>Finds a chunk's references to global variables.</summary>
+    /// <exception cref="SyntaxException">The source is not valid Lua 5.1.</exception>
+    public static IReadOnlyList<Token> FindGlobals(ReadOnlyMemory<byte> source)
+    {
+        var translator = new Lua51To54Translator(source);
+        translator.Chunk();
+        return translator._expressions.Globals;
+    }
+
+    private void Chunk()
+    {
+        _tokens.EnterLevel();
+        bool isLast = false;
+        while (!isLast && !_tokens.IsBlockEnd)
+        {
+            isLast = Statement();
+            _tokens.Skip(';');
+        }
+
+        _tokens.LeaveLevel();
+    }
+
+    private void Block()
+    {
+        int mark = _expressions.Scope.Mark;
+        Chunk();
+        _expressions.Scope.Restore(mark);
+    }
+
+    private bool Statement()
+    {
+        int line = _tokens.Current.Line;
+        switch (_tokens.Current.Kind)
+        {
+            case TokenKind.If:
+                If(line);
+                return false;
+            case TokenKind.While:
+                _tokens.Advance();
+                _expressions.Expression();
+                _tokens.Require(TokenKind.Do, "do");
+                LoopBlock();
+                _tokens.RequireMatch(TokenKind.End, "end", "while", line);
+                return false;
+            case TokenKind.Do:
+                _tokens.Advance();
+                Block();
+                _tokens.RequireMatch(TokenKind.End, "end", "do", line);
+                return false;
+            case TokenKind.For:
+                For(line);
+                return false;
+            case TokenKind.Repeat:
+                Repeat(line);
+                return false;
+            case TokenKind.Function:
+                FunctionStatement(line);
+                return false;
+            case TokenKind.Local:
+                _tokens.Advance();
+                if (_tokens.Skip(TokenKind.Function))
+                {
+                    _expressions.Scope.Declare(_expressions.Variable()).IsDefinedByScript = true;
+                    _expressions.Scope.Activate();
+                    Body(isMethod: false, line);
+                }
+                else
+                {
+                    Local();
+                }
+
+                return false;
+            case TokenKind.Return:
+                _tokens.Advance();
+                if (!_tokens.IsBlockEnd && !_tokens.Current.Is(';'))
+                {
+                    ReturnValues();
+                }
+
+                return true;
+            case TokenKind.Break:
+                _tokens.Advance();
+                if (_expressions.Scope.Loops == 0)
+                {
+                    throw _tokens.Error("no loop to break");
+                }
+
+                return true;
+            default:
+                ExpressionStatement();
+                return false;
+        }
+    }
+
+    private void LoopBlock()
+    {
+        EnterLoop();
+        Block();
+        _expressions.Scope.Loops--;
+    }
+
+    private void EnterLoop()
+    {
+        _mayTakeLong = true;
+        _expressions.Scope.Loops++;
+    }
+
+    private void If(int line)
+    {
+        do
+        {
+            _tokens.Advance();
+            _expressions.Expression();
+            _tokens.Require(TokenKind.Then, "then");
+            Block();
+        }
+        while (_tokens.Current.Kind == TokenKind.ElseIf);
+
+        if (_tokens.Skip(TokenKind.Else))
+        {
+            Block();
+        }
+
+        _tokens.RequireMatch(TokenKind.End, "end", "if", line);
+    }
+
+    private void For(int line)
+    {
+        _tokens.Advance();
+        int mark = _expressions.Scope.Mark;
+        _expressions.Scope.Declare(_expressions.Variable());
+        if (_tokens.Skip('='))
+        {
+            _expressions.Expression();
+            _tokens.Require(',');
+            _expressions.Expression();
+            if (_tokens.Skip(','))
+            {
+                // Lua 5.4 refuses a for loop with a step of 0, which 5.1 allows.
+                int start = _tokens.Current.Start;
+                _expressions.Expression();
+                _edits.InsertOutside(start, Step + "(");
+                _edits.Insert(_tokens.LastEnd, ")");
+            }
+        }
+        else if (_tokens.Current.Is(',') || _tokens.Current.Kind == TokenKind.In)
+        {
+            while (_tokens.Skip(','))
+            {
+                _expressions.Scope.Declare(_expressions.Variable());
+            }
+
+            _tokens.Require(TokenKind.In, "in");
+            _expressions.ExpressionList();
+        }
+        else
+        {
+            throw _tokens.Error("'=' or 'in' expected");
+        }
+
+        _tokens.Require(TokenKind.Do, "do");
+        _expressions.Scope.Activate();
+        LoopBlock();
+        _expressions.Scope.Restore(mark);
+        _tokens.RequireMatch(TokenKind.End, "end", "for", line);
+    }
+
+    private void Repeat(int line)
+    {
+        _tokens.Advance();
+        int mark = _expressions.Scope.Mark;
+        EnterLoop();
+        Chunk();
+        _expressions.Scope.Loops--;
+        _tokens.RequireMatch(TokenKind.Until, "until", "repeat", line);
+        _expressions.Expression();
+        _expressions.Scope.Restore(mark);
+    }
+
+    private void FunctionStatement(int line)
+    {
+        _tokens.Advance();
+        _expressions.Scope.Describe(_expressions.Variable(), out LuaLocalVariable? root);
+        NoteOwn(root);
+        bool isMethod = false;
+        while (_tokens.Current.Is('.') || _tokens.Current.Is(':'))
+        {
+            isMethod = _tokens.Current.Is(':');
+            if (isMethod)
+            {
+                _tokens.Advance();
+                _tokens.Name();
+                break;
+            }
+
+            _expressions.Field();
+        }
+
+        Body(isMethod, line);
+    }
+
+    private void Local()
+    {
+        LuaLocalVariable first = _expressions.Scope.Declare(_expressions.Variable());
+        while (_tokens.Skip(','))
+        {
+            _expressions.Scope.Declare(_expressions.Variable());
+        }
+
+        // The new locals become visible only after their initializers.
+        if (_tokens.Skip('='))
+        {
+            var names = _expressions.Scope;
+            first.IsDefinedByScript = IsOwnValue;
+            _expressions.ExpressionList();
+            names.Activate();
+            return;
+        }
+
+        _expressions.Scope.Activate();
+    }
+
+    private void ExpressionStatement()
+    {
+        ExpressionTranslator.PrimaryExpressionInfo primary = _expressions.PrimaryExpression();
+        if (primary.IsCall)
+        {
+            return;
+        }
+
+        LuaLocalVariable? first = primary.Root;
+        _tokens.EnterLevel();
+        while (true)
+        {
+            if (!primary.IsAssignable)
+            {
+                throw _tokens.Error("syntax error");
+            }
+
+            if (!_tokens.Skip(','))
+            {
+                break;
+            }
+
+            primary = _expressions.PrimaryExpression();
+        }
+
+        _tokens.LeaveLevel();
+        _tokens.Require('=');
+        if (IsOwnValue)
+        {
+            NoteOwn(first);
+        }
+
+        _expressions.ExpressionList();
+    }
+
+    /// <summary>Whether the current token starts a function literal or a table constructor.</summary>
+    private bool IsOwnValue => _tokens.Current.Kind is TokenKind.Function or (TokenKind)'{';
+
+    private static void NoteOwn(LuaLocalVariable? variable)
+    {
+        if (variable is not null)
+        {
+            variable.IsDefinedByScript = true;
+        }
+    }
+
+    /// <summary>Parses the values of a return statement. A single call is a tail call, unless <see cref="KeepFrames"/> prevents it.</summary>
+    private void ReturnValues()
+    {
+        int start = _tokens.Current.Start;
+        ExpressionTranslator.ExpressionFacts first = _expressions.Subexpression(0);
+        if (_tokens.Skip(','))
+        {
+            _expressions.ExpressionList();
+        }
+        else if (first.IsCall)
+        {
+            _returnedCalls.Add((start, _tokens.LastEnd, first.Root));
+        }
+    }
+
+    /// <summary>Prevents tail calls to library functions. A tail call removes the caller's stack frame, but Lua 5.1 keeps it when a C function is called, and our Lua replacements for those functions need it to report an error's position. Calls of the script's own functions remain tail calls, so unbounded tail recursion still works. This runs after all assignments have been parsed.</summary>
+    private void KeepFrames()
+    {
+        foreach ((int start, int end, LuaLocalVariable? callee) in _returnedCalls)
+        {
+            if (callee is { IsDefinedByScript: true })
+            {
+                continue;
+            }
+
+            _edits.InsertOutside(start, Select + "(1,");
+            _edits.Insert(end, ")");
+        }
+    }
+
+    private void Body(bool isMethod, int line)
+    {
+        _mayTakeLong = true;
+        _tokens.Require('(');
+        var names = new List<string>();
+        bool isVariadic = false;
+        if (!_tokens.Current.Is(')'))
+        {
+            do
+            {
+                if (_tokens.Skip(TokenKind.Dots))
+                {
+                    isVariadic = true;
+                }
+                else if (_tokens.Current.Kind == TokenKind.Name)
+                {
+                    names.Add(_expressions.Variable());
+                }
+                else
+                {
+                    throw _tokens.Error("<name> or '...' expected");
+                }
+            }
+            while (!isVariadic && _tokens.Skip(','));
+        }
+
+        var scope = new LuaFunctionScope(_expressions.Scope, isVariadic);
+        if (isMethod)
+        {
+            scope.Declare("self").IsDefinedByScript = true;
+        }
+
+        names.ForEach(name => scope.Declare(name));
+        _tokens.Require(')');
+        if (isVariadic)
+        {
+            scope.Declare("arg");
+            scope.ArgumentTableAt = _tokens.LastEnd;
+        }
+
+        scope.Activate();
+        _expressions.Scope = scope;
+        Chunk();
+        _tokens.RequireMatch(TokenKind.End, "end", "function", line);
+        _expressions.Scope = scope.Outer!;
+        if (scope.UsesArgumentTable)
+        {
+            _edits.Insert(scope.ArgumentTableAt, scope.UsesDots ? " local arg " : $" local arg={ArgumentTable}(...) ");
+        }
+    }
+}

@@ -1,0 +1,44 @@
+using AkkaKv.Search.Execution;
+
+namespace AkkaKv.Search.Documents;
+
+/// <summary>A stable merge sort that can stop after any comparison.</summary>
+internal static class IncrementalSort
+{
+    /// <summary>Sorts <paramref name="items"/>, which nothing else may use until the last step.</summary>
+    /// <param name="items">The list to sort in place.</param>
+    /// <param name="compare">The comparison. When it compares long values, it adds their bytes to <paramref name="meter"/>.</param>
+    /// <param name="meter">The work meter that ends each step; null to create one.</param>
+    public static IEnumerable<WorkStep> Sort<T>(List<T> items, Comparison<T> compare, QueryWorkMeter? meter = null)
+    {
+        meter ??= new QueryWorkMeter();
+        var firstRun = new List<T>();
+        for (long width = 1; width < items.Count; width *= 2)
+        {
+            for (long start = 0; start + width < items.Count; start += 2 * width)
+            {
+                int middle = (int)(start + width);
+                int end = (int)Math.Min(middle + width, items.Count);
+                firstRun.Clear();
+                for (int i = (int)start; i < middle; i++)
+                {
+                    firstRun.Add(items[i]);
+                    if (meter.EndsStep())
+                    {
+                        yield return default;
+                    }
+                }
+
+                // When the first run is used up, the rest of the second is already in position.
+                for (int left = 0, right = middle, target = (int)start; left < firstRun.Count; target++)
+                {
+                    items[target] = right < end && compare(items[right], firstRun[left]) < 0 ? items[right++] : firstRun[left++];
+                    if (meter.EndsStep())
+                    {
+                        yield return default;
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,24 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Indexes;
+
+/// <summary>Reads the values of a schema's fields from a key. As in Redis, the first value that does not suit its field keeps the whole document out.</summary>
+internal abstract class IndexedFieldReader(IndexDefinition definition)
+{
+    public FieldValueValidator Checker { get; } = new(new DocumentValues(definition));
+
+    public abstract DataType KeyType { get; }
+
+    protected FieldDefinition[] Fields { get; } = [.. definition.Fields];
+
+    protected DocumentValues Values => Checker.Values;
+
+    protected float DefaultScore { get; } = (float)definition.DefaultScore;
+
+    public static IndexedFieldReader Of(IndexDefinition definition) =>
+        definition.On == DocumentType.Json ? new JsonKeyReader(definition) : new HashKeyReader(definition);
+
+    /// <summary>Fills <see cref="Checker"/>, which must have been reset. Returns the field that failed, or null.</summary>
+    public abstract FieldDefinition? Read(Database database, Entry entry, long nowMs);
+}

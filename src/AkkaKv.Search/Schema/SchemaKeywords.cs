@@ -1,0 +1,48 @@
+namespace AkkaKv.Search.Schema;
+
+/// <summary>The words by which FT.CREATE and FT.INFO call the parts of a definition.</summary>
+internal static class SchemaKeywords
+{
+    /// <summary>The keywords of the vector component types, indexed by <see cref="VectorType"/>.</summary>
+    public static readonly string[] VectorTypes = ["FLOAT32", "FLOAT64", "FLOAT16"];
+
+    /// <summary>The keywords of the distance metrics, indexed by <see cref="VectorMetric"/>.</summary>
+    public static readonly string[] Metrics = ["COSINE", "IP", "L2"];
+
+    /// <summary>The keyword for a document type: HASH or JSON.</summary>
+    public static string Of(DocumentType type) => type == DocumentType.Hash ? "HASH" : "JSON";
+
+    /// <summary>The keyword for a vector algorithm: FLAT or HNSW.</summary>
+    public static string Of(VectorAlgorithm algorithm) => algorithm == VectorAlgorithm.Flat ? "FLAT" : "HNSW";
+
+    /// <summary>The keyword for a schema field's type.</summary>
+    public static string TypeOf(FieldDefinition field) => field switch
+    {
+        TextField => "TEXT",
+        TagField => "TAG",
+        NumericField => "NUMERIC",
+        GeoField => "GEO",
+        _ => "VECTOR",
+    };
+
+    /// <summary>The options of an index that have no value and that FT.INFO shows, in its order.</summary>
+    public static string[] FlagsOf(IndexDefinition index) => Present(
+        (index.NoFrequencies, "NOFREQS"),
+        (index.NoFields, "NOFIELDS"),
+        (index.NoOffsets, "NOOFFSETS"),
+        (index.NoHighlights, "NOHL"),
+        (index.HasMaxTextFields, "MAXTEXTFIELDS"));
+
+    /// <summary>The options of a field that have no value, in the order of FT.INFO.</summary>
+    public static string[] FlagsOf(FieldDefinition field) => Present(
+        (field is TagField { IsCaseSensitive: true }, "CASESENSITIVE"),
+        (field.IsSortable, "SORTABLE"),
+        (field.IsUnnormalized, "UNF"),
+        (field is TextField { NoStem: true }, "NOSTEM"),
+        (field.IsNotIndexed, "NOINDEX"),
+        (field is StringField { HasSuffixTrie: true }, "WITHSUFFIXTRIE"),
+        (field is StringField { IndexesEmpty: true }, "INDEXEMPTY"),
+        (field.IndexesMissing, "INDEXMISSING"));
+
+    private static string[] Present(params (bool IsSet, string Name)[] flags) => [.. flags.Where(flag => flag.IsSet).Select(flag => flag.Name)];
+}

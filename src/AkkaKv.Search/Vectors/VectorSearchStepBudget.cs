@@ -1,0 +1,29 @@
+namespace AkkaKv.Search.Vectors;
+
+/// <summary>Counts the work of a vector search and signals the end of each step.</summary>
+internal struct VectorSearchStepBudget(VectorIndex index)
+{
+    private const int UnitsPerStep = 16_384;
+
+    /// <summary>The work units charged for one call of a filter, comparison or result callback.</summary>
+    private const int UnitsPerCall = 16;
+
+    private readonly int _unitsPerComparison = UnitsPerStep / index.ComparisonsPerStep;
+    private int _spent;
+
+    public void CountCalls(int calls) => _spent += calls * UnitsPerCall;
+
+    public void CountComparison() => _spent += _unitsPerComparison;
+
+    /// <summary>Counts one loop iteration. Returns true if the step's budget is spent, and then starts a new budget.</summary>
+    public bool IsSpent()
+    {
+        if (++_spent < UnitsPerStep)
+        {
+            return false;
+        }
+
+        _spent = 0;
+        return true;
+    }
+}

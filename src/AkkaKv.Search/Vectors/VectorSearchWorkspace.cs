@@ -1,0 +1,26 @@
+using AkkaKv.Keyspace.Vectors;
+
+namespace AkkaKv.Search.Vectors;
+
+/// <summary>The working memory of one search. It grows with the index, so the index keeps one for the next search.</summary>
+internal sealed class VectorSearchWorkspace : IDisposable
+{
+    private readonly VectorIndex _index;
+
+    private VectorSearchWorkspace(VectorIndex index) => _index = index;
+
+    public IncrementalGraphSearch Walk => field ??= new IncrementalGraphSearch();
+
+    /// <summary>The documents that the vector search has already processed.</summary>
+    public GraphNodeIdSet Seen { get; } = new();
+
+    public static VectorSearchWorkspace Take(VectorIndex index)
+    {
+        var memory = index.SpareMemory ?? new VectorSearchWorkspace(index);
+        index.SpareMemory = null;
+        memory.Seen.Clear();
+        return memory;
+    }
+
+    public void Dispose() => _index.SpareMemory = this;
+}

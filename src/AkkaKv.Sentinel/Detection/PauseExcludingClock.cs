@@ -1,0 +1,47 @@
+namespace AkkaKv.Sentinel;
+
+/// <summary>
+/// The host's clock, minus backward jumps and the time in which this process was paused. Timers keep their length however far the clock is set back, and a
+/// pause does not count as silence of other nodes: a machine that freezes for longer than down-after causes no failover.
+/// </summary>
+/// <param name="now">The current reading of the host's clock, in milliseconds.</param>
+internal sealed class PauseExcludingClock(long now)
+{
+    /// <summary>The shortest delay that counts as a pause. Shorter delays are normal on a busy machine.</summary>
+    private const long PauseMinMs = 100;
+
+    private long _last = now;
+    private long _expectedAt = now;
+    private long _differenceMs;
+
+    /// <summary>Whether the host's clock went backwards at the last reading.</summary>
+    public bool WentBack { get; private set; }
+
+    /// <summary>How long this process was paused before the last reading, in milliseconds; 0 for less than <see cref="PauseMinMs"/>.</summary>
+    public long PausedMs { get; private set; }
+
+    /// <summary>By how many milliseconds this clock, which leaves out pauses and backward jumps, is ahead of the host's clock.</summary>
+    public long AheadMs => _differenceMs;
+
+    /// <summary>Converts the host's time to this clock's time, which leaves out pauses and backward jumps.</summary>
+    public long Read(long now)
+    {
+        WentBack = now < _last;
+        if (WentBack)
+        {
+            _differenceMs += _last - now;
+        }
+
+        PausedMs = now - _expectedAt >= PauseMinMs ? now - _expectedAt : 0;
+        _differenceMs -= PausedMs;
+        _last = now;
+        return now + _differenceMs;
+    }
+
+    /// <summary>Sets the time on this clock at which the next reading is expected, and returns it as a time on the host's clock.</summary>
+    public long Expect(long time)
+    {
+        _expectedAt = time - _differenceMs;
+        return _expectedAt;
+    }
+}

@@ -1,0 +1,311 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Sentinel;
+
+/// <summary>
+/// Talks to the voters that are Redis Sentinels, and to all voters if none are configured. They are discovered on the instances' <c>__sentinel__:hello</c>
+/// channel, get hellos there and directly, and are queried by SENTINEL IS-MASTER-DOWN-BY-ADDR. Their messages are translated into ordinary peer messages.
+/// Without such voters, no connection is opened.
+/// </summary>
+internal sealed class RedisSentinelPeers(MonitorState monitor, PeerTracker peers, FailoverStateMachine failover)
+{
+    private readonly Dictionary<string, RedisSentinelConnection> _sentinels = new(StringComparer.Ordinal);
+    private readonly Dictionary<HostPort, ReconnectingLink> _listening = [];
+    private readonly HashSet<string> _strangers = new(StringComparer.Ordinal);
+    private readonly SentinelAnnounceAddress _ownAddress = new(monitor);
+    private string _lastGreeting = "";
+    private long _greetedAt;
+
+    public long NextDeadline
+    {
+        get
+        {
+            if (!monitor.Voters.HasRedisSentinels)
+            {
+                return long.MaxValue;
+            }
+
+            var next = _greetedAt + PeerSentinel.RedisHelloPeriodMs;
+            foreach (var sentinel in _sentinels.Values)
+            {
+                next = Math.Min(next, sentinel.NextDeadline);
+            }
+
+            foreach (var link in _listening.Values)
+            {
+                next = Math.Min(next, link.NextDeadline);
+            }
+
+            return next;
+        }
+    }
+
+    /// <summary>Maintains the connections, and sends hellos and queries. Call at the end of every step.</summary>
+    public void Maintain()
+    {
+        if (!monitor.Voters.HasRedisSentinels)
+        {
+            return;
+        }
+
+        Listen();
+        Converse();
+        Greet();
+    }
+
+    public bool Opened(LinkOpened opened)
+    {
+        var number = opened.Link;
+        _ownAddress.ConnectedFrom(opened.LocalHost);
+        if (FindListening(number) is { } link)
+        {
+            link.Opened();
+            Subscribe(link);
+            return true;
+        }
+        if (Find(number) is not { } sentinel)
+        {
+            // The link is to an instance: publish a hello there at once.
+            _lastGreeting = "";
+            return false;
+        }
+        sentinel.Opened();
+        sentinel.Greet(Greeting());
+        return true;
+    }
+
+    public void Lost(int number)
+    {
+        FindListening(number)?.Failed();
+        Find(number)?.Link.Failed();
+    }
+
+    /// <summary>Handles a reply on one of this class's links; a PONG is a sign of life. Returns false for any other link.</summary>
+    public bool Answered(ReplyArrived reply)
+    {
+        if (Find(reply.Link) is not { } sentinel)
+        {
+            return FindListening(reply.Link) is not null;
+        }
+
+        if (reply is { Tag: SentCommandPurpose.Ping, Kind: ReplyKind.Status })
+        {
+            sentinel.Link.Heard();
+            if (monitor.FindPeer(sentinel.Id) is { } peer)
+            {
+                peer.HeardAt = monitor.Now;
+            }
+        }
+        return true;
+    }
+
+    /// <summary>Handles a hello from any source. This sentinel's own hellos come back too, and prove that the subscription works.</summary>
+    public void OnGreeting(string payload)
+    {
+        if (RedisSentinelHello.Parse(payload) is not { } greeting || greeting.MasterName != monitor.Settings.Name)
+        {
+            return;
+        }
+
+        foreach (var link in _listening.Values.Where(link => link.IsUp))
+        {
+            link.Heard();
+        }
+
+        if (greeting.SenderId == monitor.Identity.Id)
+        {
+            NoticeTwin(greeting);
+            return;
+        }
+        if (!monitor.Voters.IsRedisSentinel(greeting.SenderId))
+        {
+            Notice(greeting);
+            return;
+        }
+        var sentinel = _sentinels.GetValueOrDefault(greeting.SenderId);
+        var peer = monitor.FindPeer(greeting.SenderId);
+        peers.OnHello(new SentinelHello(
+            monitor.Settings.Name,
+            greeting.SenderId,
+            greeting.SenderAddress,
+            greeting.CurrentEpoch,
+            greeting.MasterAddress,
+            greeting.ConfigEpoch,
+            sentinel is { SeesMasterDown: true } && monitor.Now - sentinel.OpinionAt <= 5 * monitor.Timings.AskPeriodMs,
+            peer?.Leader ?? "",
+            peer?.LeaderEpoch ?? 0,
+            FailoverPhase.None,
+            0));
+    }
+
+    public void OnOpinion(MasterDownReplyArrived opinion)
+    {
+        if (Find(opinion.Link) is not { } sentinel)
+        {
+            return;
+        }
+
+        var askedEpoch = sentinel.Answered(opinion);
+        if (monitor.FindPeer(sentinel.Id) is not { } peer)
+        {
+            return;
+        }
+
+        peer.HeardAt = monitor.Now;
+        if (opinion.Leader.Length > 0)
+        {
+            (peer.Leader, peer.LeaderEpoch) = (opinion.Leader, opinion.LeaderEpoch);
+        }
+
+        if (peer.Hello is { } hello)
+        {
+            peer.Hello = hello with
+            {
+                MasterDown = opinion.IsDown,
+                MasterAddress = monitor.Master.Address,
+                Leader = peer.Leader,
+                LeaderEpoch = peer.LeaderEpoch,
+            };
+        }
+
+        if (askedEpoch != 0)
+        {
+            failover.OnVote(new VoteReply(monitor.Settings.Name, sentinel.Id, askedEpoch, opinion.Leader, opinion.LeaderEpoch));
+        }
+    }
+
+    public void Close()
+    {
+        foreach (var link in _listening.Values)
+        {
+            link.Close();
+        }
+
+        foreach (var sentinel in _sentinels.Values)
+        {
+            sentinel.Link.Close();
+        }
+    }
+
+    private void Listen()
+    {
+        foreach (var instance in monitor.Instances)
+        {
+            if (!_listening.ContainsKey(instance.Address))
+            {
+                _listening.Add(instance.Address, new ReconnectingLink(monitor, instance.Address));
+            }
+        }
+        foreach (var (address, link) in _listening.ToList())
+        {
+            if (monitor.Master.Address != address && monitor.FindReplica(address) is null)
+            {
+                link.Close();
+                _listening.Remove(address);
+                continue;
+            }
+            // This sentinel's own hello comes back every two seconds, so a silent connection is broken.
+            if (link.IsUp && monitor.Now - link.HeardAt > 3 * PeerSentinel.RedisHelloPeriodMs)
+            {
+                link.Close();
+            }
+
+            link.Maintain();
+        }
+    }
+
+    private void Converse()
+    {
+        foreach (var peer in monitor.Peers.Where(peer => peer.IsRedisSentinel))
+        {
+            if (_sentinels.TryGetValue(peer.Id, out var known) && known.Link.Address == peer.Address)
+            {
+                continue;
+            }
+
+            known?.Link.Close();
+            _sentinels[peer.Id] = new RedisSentinelConnection(monitor, peer.Id, peer.Address);
+        }
+        var candidacy = failover.State == FailoverState.WaitStart ? failover.Epoch : 0;
+        foreach (var sentinel in _sentinels.Values.ToList())
+        {
+            if (monitor.FindPeer(sentinel.Id) is null)
+            {
+                sentinel.Link.Close();
+                _sentinels.Remove(sentinel.Id);
+                continue;
+            }
+            sentinel.Maintain(candidacy);
+        }
+    }
+
+    private void Greet()
+    {
+        var greeting = Greeting();
+        if (greeting == _lastGreeting && monitor.Now - _greetedAt < PeerSentinel.RedisHelloPeriodMs)
+        {
+            return;
+        }
+
+        _lastGreeting = greeting;
+        _greetedAt = monitor.Now;
+        foreach (var instance in monitor.Instances)
+        {
+            if (instance.Link.IsUp)
+            {
+                instance.Link.Send(SentCommandPurpose.Discard, "PUBLISH", RedisSentinelHello.Channel, greeting);
+            }
+        }
+        foreach (var sentinel in _sentinels.Values)
+        {
+            sentinel.Greet(greeting);
+        }
+    }
+
+    private string Greeting() => new RedisSentinelHello(
+        monitor.Identity.Id, _ownAddress.Announce(), monitor.CurrentEpoch, monitor.Settings.Name, monitor.CurrentAddress, monitor.ConfigEpoch).ToString();
+
+    private void Subscribe(ReconnectingLink link)
+    {
+        var settings = monitor.Settings;
+        foreach (var login in settings.Credentials.ToCommands())
+        {
+            link.Send(SentCommandPurpose.Introduction, [settings.CommandNames.Of(login[0]), .. login[1..]]);
+        }
+
+        link.Send(SentCommandPurpose.Introduction, settings.CommandNames.Of("CLIENT"), "SETNAME", monitor.Identity.ConnectionName("pubsub"));
+        link.Send(SentCommandPurpose.Discard, settings.CommandNames.Of("SUBSCRIBE"), RedisSentinelHello.Channel);
+    }
+
+    /// <summary>Warns of a sentinel that watches this master but is not a voter: two separate majorities could promote two masters.</summary>
+    private void Notice(RedisSentinelHello greeting)
+    {
+        if (monitor.Voters.Includes(greeting.SenderId) || !_strangers.Add(greeting.SenderId))
+        {
+            return;
+        }
+
+        monitor.Outbox.Add(new WriteLog(
+            EventLevel.Warning,
+            $"Sentinel {greeting.SenderId} at {greeting.SenderAddress} watches '{greeting.MasterName}' too and is no declared voter: "
+                + $"it can fail over by itself."));
+    }
+
+    /// <summary>Warns of another sentinel with this id, from a copied data directory or configuration. The two would never discover each other.</summary>
+    private void NoticeTwin(RedisSentinelHello greeting)
+    {
+        if (_ownAddress.WasAnnounced(greeting.SenderAddress) || !_strangers.Add($"{greeting.SenderAddress}"))
+        {
+            return;
+        }
+
+        monitor.Outbox.Add(new WriteLog(
+            EventLevel.Warning,
+            $"Another sentinel of '{greeting.MasterName}', at {greeting.SenderAddress}, has the id of this one: start one of them without its data directory, "
+                + $"and without a declared id."));
+    }
+
+    private RedisSentinelConnection? Find(int number) => number == 0 ? null : _sentinels.Values.FirstOrDefault(sentinel => sentinel.Link.Number == number);
+
+    private ReconnectingLink? FindListening(int number) => number == 0 ? null : _listening.Values.FirstOrDefault(link => link.Number == number);
+}

@@ -1,0 +1,56 @@
+namespace AkkaKv.Sentinel;
+
+/// <summary>The operations that sentinel-wide commands need; implemented by the host of the monitors.</summary>
+public interface ISentinelCommandHost
+{
+    /// <summary>This sentinel's id.</summary>
+    string MyId { get; }
+
+    /// <summary>The watched masters, by name.</summary>
+    IReadOnlyList<MasterSummary> Masters { get; }
+
+    /// <summary>The sentinel's current periods and timeouts.</summary>
+    SentinelTimings Timings { get; }
+
+    /// <summary>The sentinel's current options (SENTINEL CONFIG).</summary>
+    SentinelOptions Options { get; }
+
+    /// <summary>The current time in monotonic milliseconds.</summary>
+    long NowMs { get; }
+
+    /// <summary>The notification and reconfiguration scripts that are running or queued.</summary>
+    IReadOnlyList<ScriptJob> Scripts { get; }
+
+    /// <summary>The planned slot moves and shard assignments, one per line.</summary>
+    IReadOnlyList<string> Plan => [];
+
+    /// <summary>SIMULATE-FAILURE's flags: 1 crash after election, 2 crash after promotion.</summary>
+    int SimulatedFailures { get; }
+
+    /// <summary>Starts watching a master, and records that in the sentinel's state.</summary>
+    void Watch(MasterSettings settings);
+
+    /// <summary>Stops watching a master, and records that in the sentinel's state.</summary>
+    void Unwatch(string masterName);
+
+    /// <summary>Resets the monitor of a master.</summary>
+    void Reset(string masterName);
+
+    /// <summary>Applies new periods and timeouts to the sentinel and all its monitors.</summary>
+    void ChangeTimings(SentinelTimings timings);
+
+    /// <summary>Applies new sentinel-wide options.</summary>
+    void ChangeOptions(SentinelOptions options);
+
+    /// <summary>Sets the flags of SENTINEL SIMULATE-FAILURE in all monitors.</summary>
+    void SimulateFailures(int flags);
+
+    /// <summary>Writes the sentinel's state to disk now. Returns null on success, or the error.</summary>
+    string? Flush();
+
+    /// <summary>Whether a file exists at the path and this process may execute it.</summary>
+    bool CanExecute(string path);
+
+    /// <summary>Whether a host name can be resolved, as SENTINEL MONITOR demands.</summary>
+    bool CanResolve(string host);
+}

@@ -1,0 +1,46 @@
+using System.Collections.Concurrent;
+
+namespace AkkaKv.Proof.Soak.Links;
+
+/// <summary>What happens to bytes that one process sends to another.</summary>
+/// <param name="IsHeld">The bytes are held until the link heals, which is how packet loss looks over TCP.</param>
+/// <param name="DelayMs">Added latency in milliseconds.</param>
+internal readonly record struct LinkState(bool IsHeld, int DelayMs);
+
+/// <summary>The state of every link in each direction, and the connections on them. Links are healthy by default.</summary>
+internal sealed class NetworkLinkFaults(SocketOwners owners)
+{
+    /// <summary>A wildcard for any peer, including clients. It is checked first, which avoids looking up the connection's owner.</summary>
+    public const string Anybody = "*";
+
+    private readonly ConcurrentDictionary<(string From, string To), LinkState> _states = new();
+    private readonly ConcurrentDictionary<ProxiedConnection, byte> _connections = new();
+
+    /// <summary>Whether any link has a fault.</summary>
+    public bool HasAnyFault => !_states.IsEmpty;
+
+    /// <summary>The process that opened the connection from this port; see <see cref="SocketOwners.Find"/>.</summary>
+    public string Owner(int port, long sinceTimestamp) => owners.Find(port, sinceTimestamp);
+
+    /// <summary>The state of the link in this direction.</summary>
+    public LinkState this[string from, string to] => _states.GetValueOrDefault((from, to));
+
+    /// <summary>Makes the link hold or delay what is sent in this direction.</summary>
+    public void InjectFault(string from, string to, LinkState state) => _states[(from, to)] = state;
+
+    /// <summary>Heals all links, and delivers the held bytes.</summary>
+    public void HealAll() => _states.Clear();
+
+    /// <summary>Breaks all connections between two processes.</summary>
+    public void Break(string one, string other)
+    {
+        foreach (ProxiedConnection connection in _connections.Keys.Where(connection => connection.IsBetween(one, other)))
+        {
+            connection.Break();
+        }
+    }
+
+    internal void Add(ProxiedConnection connection) => _connections[connection] = 0;
+
+    internal void Remove(ProxiedConnection connection) => _connections.TryRemove(connection, out _);
+}

@@ -1,0 +1,111 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+
+namespace AkkaKv.Proof.Soak.Links;
+
+/// <summary>One connection through a proxy: what either side sends reaches the other when the link's state in that direction lets it.</summary>
+internal sealed class ProxiedConnection(NetworkLinkFaults rules, Socket near, Socket far, int sourcePort, string target)
+{
+    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(5);
+
+    private readonly long _openedAt = Stopwatch.GetTimestamp();
+    private volatile bool _isBroken;
+    private volatile string? _source;
+
+    /// <summary>The process that opened the connection, looked up lazily.</summary>
+    private string Source => _source ??= rules.Owner(sourcePort, _openedAt);
+
+    /// <summary>Whether the connection runs between the two named processes, in either direction.</summary>
+    public bool IsBetween(string one, string other) => (target == other && Source == one) || (target == one && Source == other);
+
+    /// <summary>Forwards bytes until both sides have closed or the connection is broken.</summary>
+    public async Task RunAsync()
+    {
+        rules.Add(this);
+        try
+        {
+            await Task.WhenAll(CarryAsync(near, far, isOutward: true), CarryAsync(far, near, isOutward: false));
+        }
+        finally
+        {
+            rules.Remove(this);
+            near.Dispose();
+            far.Dispose();
+        }
+    }
+
+    /// <summary>Ends both sides with a reset, as a firewall does that forgets a connection.</summary>
+    public void Break()
+    {
+        _isBroken = true;
+        Reset(near);
+        Reset(far);
+    }
+
+    private async Task CarryAsync(Socket from, Socket to, bool isOutward)
+    {
+        byte[] buffer = new byte[16 * 1024];
+        try
+        {
+            while (true)
+            {
+                int count = await from.ReceiveAsync(buffer);
+                await PassAsync(isOutward);
+                if (count == 0)
+                {
+                    to.Shutdown(SocketShutdown.Send);
+                    return;
+                }
+                for (int sent = 0; sent < count;)
+                {
+                    sent += await to.SendAsync(buffer.AsMemory(sent, count - sent));
+                }
+            }
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            // A process died or the link broke. The other side learns of it only when the link passes traffic.
+            await PassAsync(isOutward);
+            Break();
+        }
+    }
+
+    /// <summary>Waits until the link's faults allow traffic in the given direction.</summary>
+    private async Task PassAsync(bool isOutward)
+    {
+        if (_isBroken || !rules.HasAnyFault)
+        {
+            return;
+        }
+
+        int delay = State(isOutward).DelayMs;
+        if (delay > 0)
+        {
+            await Task.Delay(delay);
+        }
+
+        while (rules.HasAnyFault && State(isOutward).IsHeld && !_isBroken)
+        {
+            await Task.Delay(LookAgain);
+        }
+    }
+
+    private LinkState State(bool isOutward)
+    {
+        LinkState ofAll = isOutward ? rules[NetworkLinkFaults.Anybody, target] : rules[target, NetworkLinkFaults.Anybody];
+        return ofAll.IsHeld ? ofAll : isOutward ? rules[Source, target] : rules[target, Source];
+    }
+
+    private static void Reset(Socket socket)
+    {
+        try
+        {
+            socket.LingerState = new LingerOption(true, 0);
+            socket.Close();
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            // The socket is already closed.
+        }
+    }
+}

@@ -1,0 +1,161 @@
+using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Proof.Soak.Links;
+using AkkaKv.Server.Local;
+
+namespace AkkaKv.Proof.Soak.Topology;
+
+/// <summary>The processes of <c>akkakv local</c>, each started separately with <c>akkakv node</c>, so that it can be killed and restarted. If network faults are simulated, every port is behind a proxy, and the processes announce the proxies' addresses.</summary>
+internal sealed class SoakTestCluster : IDisposable
+{
+    private const int ProxyOffset = 60;
+
+    private readonly List<LinkProxy> _proxies = [];
+
+    /// <summary>Writes the configuration into <paramref name="directory"/> and makes the proxies; nothing runs yet.</summary>
+    public SoakTestCluster(SoakOptions options, string directory)
+    {
+        int basePort = FreePorts.Block(2 * ProxyOffset);
+        var local = new LocalOptions(basePort, options.Replicas, options.Sentinels, directory, [], Verbose: false);
+        LocalPlan plan = LocalPlan.Create(local, directory);
+        PlannedProcess master = plan.Processes.First(process => process.Role == LocalRole.Master);
+        Links = new NetworkLinkFaults(new SocketOwners(() => Nodes!));
+        Nodes =
+        [
+            .. plan.Processes.Select(process =>
+            {
+                var files = new List<string> { Write($"{process.Name}.conf", process.Hocon) };
+                if (options.IsAsynchronous)
+                {
+                    files.Add(Write($"{process.Name}.asynchronous.conf", "akkakv.replication.quorum.nodes = []\n"));
+                }
+
+                if (options.Links)
+                {
+                    files.Add(Write($"{process.Name}.links.conf", Announcements(process, plan, master, options.IsAsynchronous)));
+                }
+
+                string disk = Path.Combine(directory, "disks", process.Name);
+                var mounted = DataDisk.TryMount(disk);
+                if (mounted is not null)
+                {
+                    files.Add(Write($"{process.Name}.disk.conf", $"akkakv.data-dir = \"{disk}\"\n"));
+                }
+
+                // Use a fake clock only if the clock fault was requested, because every clock read then costs a system call.
+                FakeClock? clock = FakeClock.IsPossible && options.Faults.Contains("clock")
+                    ? new FakeClock(Path.Combine(directory, $"{process.Name}.clock"))
+                    : null;
+                clock?.Skew(0);
+                return new NodeProcess(process, files, Path.Combine(directory, $"{process.Name}.log"), mounted, clock);
+            }),
+        ];
+        ClientOffset = options.Links ? ProxyOffset : 0;
+        if (!options.Links)
+        {
+            return;
+        }
+
+        foreach (NodeProcess node in Nodes)
+        {
+            _proxies.Add(new LinkProxy(Links, node.Name, node.Port + ProxyOffset, node.Port));
+            _proxies.Add(new LinkProxy(Links, node.Name, node.Plan.RemotingPort + ProxyOffset, node.Plan.RemotingPort));
+        }
+
+        string Write(string name, string text)
+        {
+            string file = Path.Combine(directory, name);
+            File.WriteAllText(file, text);
+            return file;
+        }
+    }
+
+    /// <summary>All processes of the topology: data nodes, sentinels and router.</summary>
+    public IReadOnlyList<NodeProcess> Nodes { get; }
+
+    /// <summary>The fault state of the links between the processes.</summary>
+    public NetworkLinkFaults Links { get; }
+
+    /// <summary>Offset from a process's own port to the port that clients connect to.</summary>
+    public int ClientOffset { get; }
+
+    public IEnumerable<NodeProcess> DataNodes => Nodes.Where(node => node.IsData);
+
+    public IEnumerable<NodeProcess> Sentinels => Nodes.Where(node => node.IsSentinel);
+
+    public NodeProcess Router => Nodes.First(node => node.Plan.Role == LocalRole.Router);
+
+    /// <summary>Finds the process that announces this port to clients; null if there is none.</summary>
+    public NodeProcess? ByClientPort(int port) => Nodes.FirstOrDefault(node => node.Port + ClientOffset == port);
+
+    /// <summary>Starts a process and lets its port be reached.</summary>
+    public void Start(NodeProcess node)
+    {
+        foreach (LinkProxy proxy in _proxies.Where(proxy => proxy.Target == node.Name))
+        {
+            proxy.Open();
+        }
+
+        node.Start();
+    }
+
+    /// <summary>Kills a process; its port then refuses connections, as that of a dead process does.</summary>
+    public async Task KillAsync(NodeProcess node)
+    {
+        await node.KillAsync();
+        foreach (LinkProxy proxy in _proxies.Where(proxy => proxy.Target == node.Name))
+        {
+            proxy.Close();
+        }
+    }
+
+    /// <summary>Cuts a process off from all others, until <see cref="NetworkLinkFaults.HealAll"/>: nothing passes, and no connection ends.</summary>
+    public void Isolate(NodeProcess victim)
+    {
+        foreach (NodeProcess other in Nodes.Where(node => node != victim))
+        {
+            Links.InjectFault(victim.Name, other.Name, new LinkState(IsHeld: true, 0));
+            Links.InjectFault(other.Name, victim.Name, new LinkState(IsHeld: true, 0));
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        foreach (NodeProcess node in Nodes)
+        {
+            node.Dispose();
+        }
+
+        foreach (LinkProxy proxy in _proxies)
+        {
+            proxy.Close();
+        }
+    }
+
+    /// <summary>The settings with which a process announces its proxies, and reaches its peers through theirs.</summary>
+    private static string Announcements(PlannedProcess process, LocalPlan plan, PlannedProcess master, bool isAsynchronous)
+    {
+        string sentinels = string.Join(
+            ", ", plan.Processes.Where(one => one.Role == LocalRole.Sentinel).Select(one => $"\"127.0.0.1:{one.Address.Port + ProxyOffset}\""));
+        string seeds = string.Join(
+            ", ", plan.Processes.Where(one => one.Role == LocalRole.Sentinel).Select(one => $"\"127.0.0.1:{one.RemotingPort + ProxyOffset}\""));
+        string quorum = string.Join(", ",
+            plan.Processes.Where(one => one.Role is LocalRole.Master or LocalRole.Replica).Select(one => $"\"127.0.0.1:{one.Address.Port + ProxyOffset}\""));
+        int announced = process.Address.Port + ProxyOffset;
+        int masterPort = master.Address.Port + ProxyOffset;
+        string own = process.Role switch
+        {
+            LocalRole.Router => $"akkakv.router.sentinels = [{sentinels}]",
+            LocalRole.Sentinel => $"akkakv.sentinel.announce-port = {announced}\nakkakv.sentinel.masters.{LocalPlan.MasterName}.port = {masterPort}",
+            LocalRole.Replica => $"akkakv.gateway.announce-port = {announced}\nakkakv.replication.replicaof = \"127.0.0.1:{masterPort}\"",
+            _ => $"akkakv.gateway.announce-port = {announced}",
+        };
+        return $"""
+            {own}
+            akkakv.replication.quorum.nodes = [{(isAsynchronous ? "" : quorum)}]
+            akkakv.cluster.announce-port = {process.RemotingPort + ProxyOffset}
+            akkakv.cluster.seeds = [{seeds}]
+
+            """;
+    }
+}

@@ -1,0 +1,51 @@
+using AkkaKv.Proof.Soak.Topology;
+using AkkaKv.Server.Local;
+
+namespace AkkaKv.Proof.Soak.Watching;
+
+/// <summary>Subscribes to the events of all sentinels. All are written to a file, and the decisive ones to the timeline.</summary>
+internal sealed class SentinelEventRecorder(SoakTestCluster topology, RunClock clock, Timeline timeline, string file)
+{
+    private const long SameUs = 3_000_000;
+
+    private static readonly HashSet<string> Notable =
+        ["+odown", "+try-failover", "+elected-leader", "+promoted-slave", "+switch-master", "-failover-abort-not-elected", "-failover-abort-no-good-slave",
+            "-failover-abort-slave-timeout", "-failover-abort-master-is-back", "+failover-end-for-timeout", "+tilt", "-tilt"];
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, long> _noted = [];
+    private int _switches;
+
+    /// <summary>How often the master was switched.</summary>
+    public int Switches => _switches;
+
+    /// <summary>Records the sentinels' events until cancelled.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        await using var log = new StreamWriter(file) { AutoFlush = true };
+        await Task.WhenAll(topology.Sentinels.Select(sentinel =>
+            SentinelEvents.ListenAsync(sentinel.Plan.Address, null, password: "", (name, payload) => Observe(log, sentinel.Name, name, payload), stop)));
+    }
+
+    private void Observe(StreamWriter log, string sentinel, string name, string payload)
+    {
+        lock (_gate)
+        {
+            long now = clock.NowUs;
+            log.WriteLine($"{RunClock.Show(now)} {sentinel} {name} {payload}");
+            string text = $"{name} {payload}";
+            if (!Notable.Contains(name) || (_noted.TryGetValue(text, out long before) && now - before < SameUs))
+            {
+                return;
+            }
+
+            _noted[text] = now;
+            if (name == "+switch-master")
+            {
+                _switches++;
+            }
+
+            timeline.Note($"`{text}` ({sentinel})");
+        }
+    }
+}

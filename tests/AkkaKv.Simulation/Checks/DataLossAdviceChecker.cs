@@ -1,0 +1,82 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>
+/// Checks the advice for a shard that waits for an operator to accept a loss: some log names the command, and the master's description of its members is
+/// consistent. The sentinel that receives the command first logs which node will lead.
+/// </summary>
+internal sealed partial class DataLossAdviceChecker
+{
+    private const string Command = "SENTINEL ACCEPT-DATA-LOSS";
+
+    private readonly ClusterSimulation _world;
+    private readonly HashSet<Host> _haveLoggedPlan = [];
+    private bool _isNamed;
+
+    public DataLossAdviceChecker(ClusterSimulation world)
+    {
+        _world = world;
+        world.Logged += OnLogged;
+        world.Monitoring.Heard += (host, info) => CheckCount(host, info["quorum_problem"]);
+    }
+
+    /// <summary>
+    /// Checks the advice about accepting a data loss. Call it after each round of faults, when the cluster has had time to recover by itself.
+    /// </summary>
+    public void Check()
+    {
+        if (!_isNamed && _world.DataHosts.FirstOrDefault(WaitsForOperator) is { } node)
+        {
+            throw new InvariantViolation("advice", $"a majority of the shard of {node.Name} may have lost writes, and no log names {Command}");
+        }
+
+        _isNamed = false;
+    }
+
+    private void OnLogged(Host host, string line)
+    {
+        _isNamed |= line.Contains(Command, StringComparison.Ordinal);
+        if (line.Contains("Will lead:", StringComparison.Ordinal))
+        {
+            _haveLoggedPlan.Add(host);
+        }
+        else if (line.StartsWith("A user accepts that", StringComparison.Ordinal) && !_haveLoggedPlan.Remove(host))
+        {
+            _world.Fail("advice", $"{host} has accepted a loss without logging which node will lead");
+        }
+    }
+
+    /// <summary>
+    /// A master knows that a member may have lost writes only because that member is connected and reports it. Counting it as absent would send the operator
+    /// looking for a node that is running.
+    /// </summary>
+    private void CheckCount(Host master, string problem)
+    {
+        if (Account().Match(problem) is { Success: true, Groups: var account }
+            && int.Parse(account["connected"].Value, CultureInfo.InvariantCulture) < account["named"].Value.Split(" and ").Length)
+        {
+            _world.Fail("advice", $"{master} names more members than it counts as connected: {problem}");
+        }
+    }
+
+    [GeneratedRegex(@"(?<connected>\d+) of \d+ data nodes are connected, but (?<named>.+) may have lost writes")]
+    private static partial Regex Account();
+
+    private bool WaitsForOperator(Host node)
+    {
+        if (_world.Monitoring.InfoOf(node)?.Quorum is not { Epoch: > 0 } quorum)
+        {
+            return false;
+        }
+
+        // A member that cannot load its files needs a repair first, and its own log says which.
+        var members = _world.DataHosts.Where(host => quorum.Members.Contains(host.Plan.DataAddress)).Select(_world.Monitoring.InfoOf)
+            .Where(info => info?.Quorum is { IsLoading: false }).ToList();
+        return members.Count == quorum.Members.Count && !members.Exists(info => info!.IsAtWork)
+            && members.Count(info => info!.Quorum!.IsWhole) < quorum.Majority;
+    }
+}

@@ -1,0 +1,89 @@
+using System.Globalization;
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Machines;
+using AkkaKv.Simulation.Moves;
+using AkkaKv.Simulation.Operators;
+using AkkaKv.Simulation.Workloads;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>Reads each data node's reports every second, as an exporter does. They must agree with each other and with the machine.</summary>
+internal sealed class NodeStatusConsistencyChecker(ClusterSimulation world, Host node)
+{
+    private const long PeriodMs = 1_000;
+    private const long TimeoutMs = 1_000;
+
+    /// <summary>The report commands run in one transaction, so that all reports show the same moment.</summary>
+    private static readonly string[][] Questions =
+        [["MULTI"], ["CLUSTER", "NODES"], ["CLUSTER", "INFO"], ["CLUSTER", "SHARDS"], ["INFO", "replication", "memory"], ["EXEC"]];
+
+    public static void Start(ClusterSimulation world)
+    {
+        if (!world.Options.HasExporter)
+        {
+            return;
+        }
+
+        foreach (var node in world.Hosts.Where(host => host.HasData))
+        {
+            new NodeStatusConsistencyChecker(world, node).Poll(world.Cli.Connect(node, Topology.DataPort));
+        }
+    }
+
+    private void Poll(ClientLink link) => world.Queue.AfterMs(PeriodMs, () =>
+    {
+        if (node.Process is null)
+        {
+            link.Close();
+            Poll(link);
+            return;
+        }
+
+        link.Send(Questions, TimeoutMs, (replies, _) =>
+        {
+            if (replies[^1] is { Items: [var nodes, var cluster, var shards, var info] reports } && !reports.Any(report => report.IsError))
+            {
+                Check(ListedNode.Read(nodes), new NodeInfo($"\n{cluster.Text}{info.Text}", world.Queue.NowMs), shards);
+            }
+
+            Poll(link);
+        });
+    });
+
+    private void Check(List<ListedNode> nodes, NodeInfo info, RespValue shards)
+    {
+        world.Count("reports that were compared");
+        foreach (var (field, flag) in ((string, string)[])[("cluster_slots_fail", "fail"), ("cluster_slots_pfail", "fail?")])
+        {
+            Expect(info, field, nodes.Where(listed => listed.Flags.Contains(flag)).Sum(listed => listed.Slots.Sum(range => range.Count)), "CLUSTER NODES");
+        }
+
+        Expect(info, "total_system_memory", SimulatedProcessFacts.MachineMemoryBytes, "its machine");
+        foreach (var listed in shards.Items.SelectMany(shard => SlotMoveMonitor.Field(shard, "nodes").Items))
+        {
+            CheckOffset(info, SlotMoveMonitor.Field(listed, "ip").Text, SlotMoveMonitor.Field(listed, "replication-offset").Integer);
+        }
+    }
+
+    private void Expect(NodeInfo info, string field, long expected, string source)
+    {
+        if (info[field] != $"{expected}")
+        {
+            world.Fail("reports", $"{node} reports {field}:{info[field]}, but it is {expected} according to {source}");
+        }
+    }
+
+    /// <summary>A node knows the offsets of its own replicas only. A replica that has reconnected may be listed twice.</summary>
+    private void CheckOffset(NodeInfo info, string address, long offset)
+    {
+        var replicas = Enumerable.Range(0, int.Parse(info["connected_slaves"], CultureInfo.InvariantCulture))
+            .Select(index => info[$"slave{index}"].Split(','))
+            .Where(fields => fields.Contains($"ip={address}"))
+            .ToList();
+        if (replicas.Count > 0 && !replicas.Exists(fields => fields.Contains($"offset={offset}")))
+        {
+            world.Fail("reports", $"{node} reports offset {offset} for {address} in CLUSTER SHARDS, but {string.Join(',', replicas[0])} in INFO");
+        }
+    }
+}

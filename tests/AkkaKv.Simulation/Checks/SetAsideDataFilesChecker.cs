@@ -1,0 +1,68 @@
+using AkkaKv.Persistence.Files;
+using AkkaKv.Replication;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Operators;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>Checks that a node keeps a copy of its files when a full resynchronisation replaces its keys after an accepted loss.</summary>
+internal sealed class SetAsideDataFilesChecker
+{
+    private readonly ClusterSimulation _world;
+    private readonly Host _node;
+    private readonly HostProcess? _process;
+    private readonly long _epoch;
+    private bool _isOverwritten;
+
+    private SetAsideDataFilesChecker(ClusterSimulation world, Host node, long epoch) => (_world, _node, _process, _epoch) = (world, node, node.Process, epoch);
+
+    /// <summary>Watches a quorum member that has keys, until it enters an epoch after <paramref name="epoch"/>.</summary>
+    public static void Watch(ClusterSimulation world, Host node, long epoch)
+    {
+        var checker = new SetAsideDataFilesChecker(world, node, epoch);
+        world.Logged += checker.OnLogged;
+        world.Monitoring.Heard += checker.OnHeard;
+    }
+
+    private void OnLogged(Host host, string line)
+    {
+        if (host != _node)
+        {
+            return;
+        }
+
+        _isOverwritten |= line.EndsWith("sync: Finished with success", StringComparison.Ordinal);
+
+        // After a partial resynchronisation the master has all of this node's data.
+        if (!_isOverwritten && line.StartsWith("Successful partial resynchronization", StringComparison.Ordinal))
+        {
+            Stop();
+        }
+    }
+
+    private void OnHeard(Host host, NodeInfo info)
+    {
+        if (host != _node || info.Quorum is not { } quorum || quorum.Epoch <= _epoch)
+        {
+            return;
+        }
+
+        Stop();
+        if (!_isOverwritten || _node.Process != _process || !EpochGeneration.IsLossAcceptedBetween(_epoch, quorum.Epoch))
+        {
+            return;
+        }
+
+        _world.Count("nodes that were overwritten after an accepted loss");
+        if (!_node.Disk.Files.Any(file => file.Path.StartsWith($"{_node.Directory}/{DataFiles.KeptName}/", StringComparison.Ordinal)))
+        {
+            _world.Fail("accepted loss", $"the keys of {_node} from epoch {_epoch} were overwritten, and it has kept no files aside");
+        }
+    }
+
+    private void Stop()
+    {
+        _world.Logged -= OnLogged;
+        _world.Monitoring.Heard -= OnHeard;
+    }
+}

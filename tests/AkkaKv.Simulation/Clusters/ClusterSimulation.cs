@@ -1,0 +1,197 @@
+using AkkaKv.Simulation.Actors;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Machines;
+using AkkaKv.Simulation.Moves;
+using AkkaKv.Simulation.Operators;
+using AkkaKv.Simulation.Workloads;
+
+namespace AkkaKv.Simulation.Clusters;
+
+/// <summary>A whole cluster with its clients, in one thread and in virtual time.</summary>
+internal sealed class ClusterSimulation : IDisposable
+{
+    public const string ClientHost = "10.0.4.1";
+
+    /// <summary>The operator's address, which no fault cuts off.</summary>
+    private const string OperatorHost = "10.0.5.1";
+
+    private const long LookEveryMs = 100;
+
+    private readonly ClusterSimulation _first;
+    private readonly List<ClusterSimulation> _sites;
+    private InvariantViolation? _violation;
+
+    public ClusterSimulation(ClusterOptions options, SimulationRandom random, TraceLevel trace)
+        : this(options, random, trace, first: null)
+    {
+    }
+
+    private ClusterSimulation(ClusterOptions options, SimulationRandom random, TraceLevel trace, ClusterSimulation? first)
+    {
+        (Options, Random, _first, _sites) = (options, random, first ?? this, first?._sites ?? []);
+        ClientPassword = options.HasPassword ? Topology.Password : null;
+        Queue = first?.Queue ?? new EventQueue();
+        Trace = first?.Trace ?? new Trace(Queue, trace);
+        Counts = first?.Counts ?? new(StringComparer.Ordinal);
+        Fabric = new NetworkFabric(Queue, random.Fork(), options.Weather);
+        Membership = new SimulatedCluster(Fabric, options.Sentinels) { NeedsConvergence = options.JoiningNeedsConvergence };
+        Topology = new Topology(options, _sites.Count);
+        _sites.Add(this);
+        Hosts = [.. Topology.Hosts.Select(plan => new Host(this, plan))];
+        Cli = new Cli(NetworkOf(OperatorHost), Queue, Trace);
+        Monitoring = new Monitoring(this);
+        Moves = new SlotMoveMonitor(this);
+        MoveChecker = new MoveChecker(this);
+        var target = new WorkloadTarget
+        {
+            Routers = [.. Hosts.Where(host => host.HasRouter).Select(host => (host.Address, Topology.RouterPort))],
+            DataNodes = () => [.. DataHosts.Select(host => (host.Address, Topology.DataPort))],
+            HasShards = options.HasShards,
+            UnixStartMs = Hardware.Origin.ToUnixTimeMilliseconds(),
+            SkewMaxMs = options.DateErrorMaxMs + 1,
+            Eviction = options.Eviction,
+            KeepsAcknowledgedWrites = options.HasQuorum,
+        };
+        Workload = new Workload(options.Workload, target, NetworkOf(ClientHost), Queue, random.Fork(), Trace);
+    }
+
+    /// <summary>Raised when a simulated process logs a line.</summary>
+    public event Action<Host, string>? Logged;
+
+    /// <summary>A fault has changed data in a file that a node will load at its next start.</summary>
+    public event Action<Host>? Damaged;
+
+    /// <summary>A stopped node's disk has gone back to an older copy, and the node cannot know that.</summary>
+    public event Action<Host>? RolledBack;
+
+    /// <summary>Raised just before a simulated process starts.</summary>
+    public event Action<Host>? Starting;
+
+    /// <summary>Raised when a simulated process gets SIGTERM.</summary>
+    public event Action<Host>? Signalled;
+
+    /// <summary>Raised when a simulated process has ended, for whatever reason.</summary>
+    public event Action<Host>? Ended;
+
+    public ClusterOptions Options { get; }
+
+    public SimulationRandom Random { get; }
+
+    public EventQueue Queue { get; }
+
+    public Trace Trace { get; }
+
+    public NetworkFabric Fabric { get; }
+
+    /// <summary>The liveness beacons of every simulated process that has ever run. A beacon lets other processes on the same kernel see whether its owner is alive.</summary>
+    public List<SimulatedBeacons> Beacons { get; } = [];
+
+    public SimulatedCluster Membership { get; }
+
+    public Topology Topology { get; }
+
+    public IReadOnlyList<Host> Hosts { get; }
+
+    /// <summary>The password of new connections of clients and operators; null: they do not log in.</summary>
+    public string? ClientPassword { get; set; }
+
+    public Cli Cli { get; }
+
+    public Monitoring Monitoring { get; }
+
+    public SlotMoveMonitor Moves { get; }
+
+    public MoveChecker MoveChecker { get; }
+
+    public Workload Workload { get; }
+
+    /// <summary>How often each fault and action has happened.</summary>
+    public SortedDictionary<string, long> Counts { get; }
+
+    /// <summary>The data nodes that the operator wants to run.</summary>
+    public IEnumerable<Host> DataHosts => Hosts.Where(host => host is { HasData: true, IsWanted: true });
+
+    public IEnumerable<Host> SentinelHosts => Hosts.Where(host => host.HasSentinel);
+
+    /// <summary>All clusters that share this one's time, itself included.</summary>
+    public IReadOnlyList<ClusterSimulation> Sites => _sites;
+
+    /// <summary>Adds another cluster on a separate network, which only the backup tools can reach. It shares the first cluster's time, trace and statistics, and is disposed with it.</summary>
+    public ClusterSimulation AddSite(ClusterOptions options, SimulationRandom random) => new(options, random, TraceLevel.None, _first);
+
+    /// <summary>Starts the cluster's processes, in random order.</summary>
+    public void Start()
+    {
+        foreach (var host in Hosts)
+        {
+            Queue.AfterMs(Random.Between(0, 300), host.Start);
+        }
+
+        Monitoring.Start();
+    }
+
+    public void Run(long durationMs)
+    {
+        var endUs = Queue.NowUs + (durationMs * 1000);
+        while (_first._violation is null && Queue.RunNext(endUs))
+        {
+        }
+        if (_first._violation is not null)
+        {
+            throw _first._violation;
+        }
+    }
+
+    /// <summary>Runs the simulation until a condition holds. Returns false on timeout.</summary>
+    public bool RunUntil(Func<bool> isDone, long timeoutMs)
+    {
+        for (var endMs = Queue.NowMs + timeoutMs; !isDone(); Run(LookEveryMs))
+        {
+            if (Queue.NowMs >= endMs)
+            {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// <summary>Fails the simulation after the current event. For callers below the product's code, which would catch an exception.</summary>
+    public void Fail(string checker, string problem) => _first._violation ??= new InvariantViolation(checker, problem);
+
+    public void Count(string what) => Counts[what] = Counts.GetValueOrDefault(what) + 1;
+
+    public void OnLog(Host host, string line)
+    {
+        // Every process logs every other's arrival, which would be most of a trace.
+        if (line.StartsWith("Node akka.tcp://", StringComparison.Ordinal))
+        {
+            return;
+        }
+
+        Trace.Note(host.Name, $"| {line}");
+        Logged?.Invoke(host, line);
+    }
+
+    public void OnDamaged(Host host) => Damaged?.Invoke(host);
+
+    public void OnRolledBack(Host host) => RolledBack?.Invoke(host);
+
+    public void OnStarting(Host host) => Starting?.Invoke(host);
+
+    public void OnSignalled(Host host) => Signalled?.Invoke(host);
+
+    public void OnEnded(Host host) => Ended?.Invoke(host);
+
+    public void Dispose()
+    {
+        foreach (var process in _sites.SelectMany(site => site.Hosts).Select(host => host.Process).OfType<HostProcess>())
+        {
+            process.End(isPowerCut: true);
+            process.CleanUp();
+        }
+        _sites.ForEach(site => site.Workload.Dispose());
+    }
+
+    private AuthenticatingClientNetwork NetworkOf(string host) => new(new ClientNetwork(Fabric, host), () => ClientPassword);
+}

@@ -1,0 +1,73 @@
+using AkkaKv.Simulation.Clusters;
+
+namespace AkkaKv.Simulation.Failures;
+
+/// <summary>Faults with a common cause, such as an orchestrator or a rack. Independent faults seldom hit a whole group for the same time.</summary>
+internal static class CorrelatedFaults
+{
+    public static readonly Fault[] All =
+    [
+        new("terminate-group", (scene, host) => CauseAt(scene.GroupOf(host), scene, "terminate")),
+        new("wipe-group", WipeAllButOne) { Fits = options => options.HasQuorum },
+        new("sentinel-outage", StopSentinels) { Fits = options => !options.SentinelsShareHosts },
+        new("redeploy", (scene, _) => Redeploy(scene)) { Fits = options => options is { HasQuorum: true, SentinelsShareHosts: false, AppendFsync: not null } },
+        new("zone-outage", LoseZone) { Fits = options => options.Zones.Length > 0, ChanceMin = 0.6 },
+    ];
+
+    private const long DowntimeMaxMs = 2_000;
+
+    private static bool CauseAt(IEnumerable<Host> hosts, FaultContext scene, string fault) => hosts.ToList().Count(host => scene.Cause(fault, host)) > 0;
+
+    private static bool LoseZone(FaultContext scene, Host host)
+    {
+        var (durationMs, fault, hasHappened) = (scene.DrawDurationMs(), scene.Random.Pick("kill", "power-cut", "pause"), false);
+        scene.Lasting(durationMs, durationMs + 500,
+            () => hasHappened = host.Zone.Length > 0 && CauseAt(scene.World.Hosts.Where(other => other.Zone == host.Zone), scene, fault));
+        return hasHappened;
+    }
+
+    /// <summary>Wipes the disks of all but one node of a shard, as far as the simulation's limit on data loss allows.</summary>
+    private static bool WipeAllButOne(FaultContext scene, Host host)
+    {
+        var others = scene.GroupOf(host).Where(other => other != host).ToList();
+        var survivor = scene.Pick(others);
+        return host.HasData && CauseAt(others.Where(other => other != survivor).Prepend(host), scene, "wipe");
+    }
+
+    /// <summary>
+    /// Two or more sentinels are down for longer than any request timeout, mostly the first ones, which act first. The same cause may stop a data node, too.
+    /// </summary>
+    private static bool StopSentinels(FaultContext scene, Host host)
+    {
+        var random = scene.Random;
+        var sentinels = (random.Chance(0.7) ? scene.World.SentinelHosts : scene.World.SentinelHosts.OrderBy(_ => random.Next())).ToList();
+        var durationMs = random.Between(5_000, 9_000);
+        scene.Lasting(durationMs, durationMs + 500, () => CauseAt(sentinels.Take((int)random.Between(2, sentinels.Count)), scene, "kill"));
+        if (host.HasData && random.Chance(0.6))
+        {
+            scene.Later(random.Between(0, 500), () => scene.Cause("terminate", host));
+        }
+
+        return true;
+    }
+
+    /// <summary>
+    /// Redeploys the cluster. The processes end one after the other, so the data nodes differ in what they have. The sentinels had no volumes, and return with
+    /// empty disks.
+    /// </summary>
+    private static bool Redeploy(FaultContext scene)
+    {
+        var (world, random) = (scene.World, scene.Random);
+        var (spreadMs, spareRouters) = (random.Pick(300, 3_000, 3_000), random.Chance(0.5));
+        var early = world.DataHosts.GroupBy(node => node.Plan.Shard).Select(shard => random.Chance(0.7) ? shard.First() : scene.Pick(shard)).ToList();
+        foreach (var host in world.Hosts.Where(host => !host.HasSentinel && !(host.HasRouter && spareRouters)))
+        {
+            // Only one node of a shard ends early, mostly its first, because a shard takes writes only as long as its majority runs.
+            var leftMs = early.Contains(host) ? spreadMs : random.Between(0, spreadMs / 20);
+            scene.Later(spreadMs - leftMs, () => scene.Lasting(leftMs, leftMs + (early.Contains(host) ? 1 : DowntimeMaxMs), () => scene.Cause("kill", host)));
+        }
+
+        scene.Later(spreadMs, () => scene.Lasting(0, DowntimeMaxMs, () => scene.Cause("wipe-sentinels", scene.Pick(world.SentinelHosts)!)));
+        return true;
+    }
+}

@@ -1,0 +1,164 @@
+using AkkaKv.Node.Durability;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Operators;
+
+namespace AkkaKv.Simulation.Failures;
+
+/// <summary>
+/// Tracks which nodes may have lost writes that they confirmed. As long as each shard has at most one such node at a time, it must recover by itself. Beyond
+/// that it may wait for an operator, but must still lose nothing until the operator accepts the loss.
+/// </summary>
+internal sealed class DataLossBudget
+{
+    private readonly ClusterSimulation _world;
+    private readonly Dictionary<Host, long> _suspectUntilMs = [];
+    private readonly Dictionary<Host, IReadOnlyList<string>> _members = [];
+    private readonly HashSet<Host> _admitted = [];
+    private Host? _forgetfulSentinel;
+    private bool _isReckless;
+
+    /// <param name="world">The simulated cluster whose nodes are tracked.</param>
+    /// <param name="isReckless">Whether faults may hit several nodes of a shard at once.</param>
+    public DataLossBudget(ClusterSimulation world, bool isReckless)
+    {
+        (_world, _isReckless) = (world, isReckless);
+        world.Monitoring.Heard += OnHeard;
+        world.Ended += OnEnded;
+    }
+
+    /// <summary>Faults may hit several nodes of a shard at once.</summary>
+    public bool IsReckless => _isReckless;
+
+    /// <summary>Several nodes of a shard may have lost writes at the same time.</summary>
+    public bool MayNeedOperator { get; private set; }
+
+    /// <summary>Whether a node may have lost writes, and has not been seen complete since.</summary>
+    public bool IsSuspect(Host node) => _suspectUntilMs.ContainsKey(node);
+
+    /// <summary>Whether one more node may lose writes now. If so, it counts as having lost some until it is seen complete again.</summary>
+    /// <param name="node">The node that a fault is about to hit.</param>
+    /// <param name="durationMs">For how long the fault can go on causing losses.</param>
+    public bool TrySpend(Host node, long durationMs = 0)
+    {
+        if (!node.HasData || !_world.Options.HasQuorum)
+        {
+            return true;
+        }
+
+        if (!_isReckless && HasSuspectPeer(node))
+        {
+            return false;
+        }
+
+        Suspect(node, durationMs);
+        return true;
+    }
+
+    /// <summary>
+    /// Whether a majority of the sentinels may lose their disks now. Together with a majority of a shard that would look like a first start, which the product
+    /// does not promise to survive; so from now on only one node at a time loses anything.
+    /// </summary>
+    public bool TryLoseSentinelMajority()
+    {
+        if (MayNeedOperator || _suspectUntilMs.Count > 0 || !_world.Options.HasQuorum)
+        {
+            return false;
+        }
+
+        _isReckless = false;
+        return true;
+    }
+
+    /// <summary>Whether a sentinel may lose its disk now. Only one may, until the cluster has settled again.</summary>
+    public bool TryLoseSentinel(Host sentinel) => (_forgetfulSentinel ??= sentinel) == sentinel;
+
+    /// <summary>
+    /// Records that nodes are being removed permanently. The sentinels can account for the losses so far, but not for those that an ongoing fault will still
+    /// cause.
+    /// </summary>
+    public void NoteRemoval() => MayNeedOperator |= _suspectUntilMs.Any(suspect => suspect.Value > _world.Queue.NowMs && LacksMember(suspect.Key));
+
+    /// <summary>Records that the cluster has recovered, with an operator's help if it needed any.</summary>
+    public void Settle()
+    {
+        (MayNeedOperator, _forgetfulSentinel) = (false, null);
+        _suspectUntilMs.Clear();
+    }
+
+    private bool HasSuspectPeer(Host node) =>
+        _suspectUntilMs.Keys.Any(other => other != node && other.Plan.Shard == node.Plan.Shard) || LacksMember(node) || AwaitsMember(node)
+            || IsLending(MembersAround(node));
+
+    /// <summary>Whether a shard has given up a replica while the sentinels spread the shards over zones. It then needs all its other members.</summary>
+    private bool IsLending(IReadOnlyList<string> members) =>
+        _world.Options is { Layout: Layout.FoundShards, Zones.Length: > 0 } && members.Count == _world.Options.NodesPerShard - 1;
+
+    /// <summary>Whether another node of a declared shard has never been admitted to the quorum. Like a node that has lost its files, it does not count towards the majority.</summary>
+    private bool AwaitsMember(Host node) =>
+        _world.Options.Layout == Layout.DeclaredShards
+            && _world.DataHosts.Any(other => other != node && other.Plan.Shard == node.Plan.Shard && !_admitted.Contains(other));
+
+    /// <summary>Whether a node's quorum still includes a member that was removed, or that has lost its files and waits for its shard assignment.</summary>
+    private bool LacksMember(Host node) =>
+        _world.Options.Layout == Layout.FoundShards && MembersAround(node) is var members
+        && _world.Hosts.Any(other => other != node && members.Contains(other.Plan.DataAddress)
+        && (!other.IsWanted || !_members.GetValueOrDefault(other, []).Contains(node.Plan.DataAddress)));
+
+    /// <summary>A node that was killed during its removal keeps its shard assignment, but has not reported it since. So its peers are asked.</summary>
+    private IReadOnlyList<string> MembersAround(Host node) =>
+        _members.GetValueOrDefault(node)
+            ?? _world.Hosts.Select(peer => _members.GetValueOrDefault(peer, [])).FirstOrDefault(members => members.Contains(node.Plan.DataAddress), []);
+
+    private void Suspect(Host node, long durationMs)
+    {
+        MayNeedOperator |= HasSuspectPeer(node);
+        _suspectUntilMs[node] = Math.Max(_suspectUntilMs.GetValueOrDefault(node), _world.Queue.NowMs + durationMs);
+    }
+
+    /// <summary>
+    /// Without an append-only file, the end of a process is a loss. After a full resynchronisation a node has none until it has written a new base.
+    /// </summary>
+    private void OnEnded(Host host)
+    {
+        if (!host.HasData || !_world.Options.HasQuorum)
+        {
+            return;
+        }
+
+        // A removed node that is started again has given up its shard assignment.
+        if (!host.IsWanted)
+        {
+            _members.Remove(host);
+        }
+
+        if (_world.Options.AppendFsync is null || new QuorumFile(host.Disk.Mount(), host.Directory).Read() is { KeptBy: DurabilityLevel.Memory, EndedAt: null })
+        {
+            Suspect(host, 0);
+        }
+    }
+
+    private void OnHeard(Host node, NodeInfo info)
+    {
+        // A node does not know its members before it has loaded its files.
+        if (info.Quorum is not { IsLoading: true })
+        {
+            _members[node] = info.Quorum is { Epoch: > 0 } quorum ? quorum.Members : [];
+        }
+
+        if (info.Quorum?.Members is { } members && IsLending(members))
+        {
+            MayNeedOperator |= _suspectUntilMs.Keys.Any(suspect => members.Contains(suspect.Plan.DataAddress));
+        }
+
+        if (info.Quorum is { IsWhole: true })
+        {
+            _admitted.Add(node);
+        }
+
+        if (_suspectUntilMs.TryGetValue(node, out var untilMs) && info.AskedAtMs > untilMs && info is { IsAtWork: true, Quorum: { IsWhole: true, Epoch: > 0 } }
+            && info["quorum_problem"] == "")
+        {
+            _suspectUntilMs.Remove(node);
+        }
+    }
+}

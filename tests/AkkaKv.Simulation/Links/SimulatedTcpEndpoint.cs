@@ -1,0 +1,257 @@
+namespace AkkaKv.Simulation.Links;
+
+/// <summary>One end of a TCP connection, as its kernel has it: bytes on their way to the peer, and bytes that have arrived and were not read.</summary>
+internal sealed class SimulatedTcpEndpoint
+{
+    private readonly NetworkFabric _fabric;
+    private readonly int _servicePort;
+    private readonly Queue<(byte[] Bytes, long ArrivesUs)> _sent = new();
+    private readonly Queue<byte[]> _arrived = new();
+    private SimulatedTcpEndpoint? _peer;
+    private int _readOffset;
+    private int _sentBytes;
+    private long _lastArrivalUs;
+    private long _stalledUntilUs;
+    private long _keepaliveUs;
+    private bool _isTransmitting;
+    private bool _hasVanished;
+
+    private SimulatedTcpEndpoint(NetworkFabric fabric, string host, int port, int servicePort) => (_fabric, Host, Port, _servicePort) = (fabric, host, port, servicePort);
+
+    /// <summary>Bytes, the end of the stream or a reset have arrived, or there is room to send again.</summary>
+    public event Action? Changed;
+
+    public string Host { get; }
+
+    public int Port { get; }
+
+    public SimulatedTcpEndpoint Peer => _peer!;
+
+    public bool IsClosed { get; private set; }
+
+    public bool IsReset { get; private set; }
+
+    /// <summary>The peer has closed, though what it sent before may not have been read yet.</summary>
+    public bool HasPeerEnded { get; private set; }
+
+    public int UnreadBytes { get; private set; }
+
+    public int Room => Math.Max(0, _fabric.Weather.WindowBytes - _sentBytes - Peer.UnreadBytes);
+
+    /// <summary>Set by a sender that has found no <see cref="Room"/>.</summary>
+    public bool WaitsForRoom { get; set; }
+
+    /// <summary>Extra delay for this end's bytes, on top of the network's usual delay.</summary>
+    public long ExtraDelayUs { get; set; }
+
+    public static (SimulatedTcpEndpoint Client, SimulatedTcpEndpoint Server) CreatePair(NetworkFabric fabric, string clientHost, int clientPort, string serverHost, int serverPort)
+    {
+        var (client, server) = (new SimulatedTcpEndpoint(fabric, clientHost, clientPort, serverPort), new SimulatedTcpEndpoint(fabric, serverHost, serverPort, serverPort));
+        (client._peer, server._peer) = (server, client);
+        return (client, server);
+    }
+
+    public void Write(ReadOnlySpan<byte> bytes)
+    {
+        if (IsClosed || IsReset || bytes.IsEmpty)
+        {
+            return;
+        }
+
+        _fabric.OnSent(this, bytes);
+        while (bytes.Length > 1 && _fabric.Random.Chance(_fabric.Weather.SplitChance))
+        {
+            var length = (int)_fabric.Random.Between(1, bytes.Length - 1);
+            Enqueue(bytes[..length].ToArray());
+            bytes = bytes[length..];
+        }
+        Enqueue(bytes.ToArray());
+    }
+
+    public int Read(Span<byte> target)
+    {
+        var count = 0;
+        while (count < target.Length && _arrived.TryPeek(out var segment))
+        {
+            var length = Math.Min(segment.Length - _readOffset, target.Length - count);
+            segment.AsSpan(_readOffset, length).CopyTo(target[count..]);
+            (count, _readOffset) = (count + length, _readOffset + length);
+            if (_readOffset < segment.Length)
+            {
+                break;
+            }
+
+            _arrived.Dequeue();
+            _readOffset = 0;
+        }
+        UnreadBytes -= count;
+        if (count > 0 && Peer.WaitsForRoom)
+        {
+            Peer.NotifySoon();
+        }
+
+        return count;
+    }
+
+    /// <summary>
+    /// Called when the owner closes the socket or is killed. The kernel still sends the pending bytes, and then an empty segment, which ends the stream.
+    /// </summary>
+    public void Close()
+    {
+        if (IsClosed)
+        {
+            return;
+        }
+
+        if (!IsReset)
+        {
+            Enqueue([]);
+        }
+
+        Release();
+    }
+
+    /// <summary>Ends the stream to the peer, and goes on receiving.</summary>
+    public void ShutDownSending()
+    {
+        if (!IsClosed && !IsReset)
+        {
+            Enqueue([]);
+        }
+    }
+
+    /// <summary>Enables TCP keepalive. Probes are only simulated when the peer's machine has lost power.</summary>
+    public void SetKeepalive(long periodUs)
+    {
+        _keepaliveUs = periodUs;
+        PlanProbe();
+    }
+
+    /// <summary>The machine has lost power. The peer finds out only by keepalive, or if it sends something after the machine is back.</summary>
+    public void Vanish()
+    {
+        _sent.Clear();
+        _sentBytes = 0;
+        if (!IsClosed)
+        {
+            Release();
+        }
+
+        _hasVanished = true;
+        Peer.PlanProbe();
+    }
+
+    /// <summary>Receives a reset. Bytes that arrived before it can still be read.</summary>
+    public void Reset()
+    {
+        if (IsReset)
+        {
+            return;
+        }
+
+        IsReset = true;
+        _sent.Clear();
+        _sentBytes = 0;
+        Changed?.Invoke();
+    }
+
+    /// <summary>Delays everything that this end of the TCP connection sends, for a while.</summary>
+    public void Stall(long durationUs) => _stalledUntilUs = _fabric.Queue.NowUs + durationUs;
+
+    /// <summary>
+    /// Schedules a TCP keepalive probe. A machine that is back answers the first probe with a reset. Otherwise the kernel gives up after another period.
+    /// </summary>
+    private void PlanProbe()
+    {
+        if (_keepaliveUs > 0 && Peer._hasVanished && !IsClosed)
+        {
+            _fabric.Queue.After(
+                _keepaliveUs, () => _fabric.Queue.After(_fabric.Check(Host, Peer.Host, _servicePort) == PacketFate.Open ? 0 : _keepaliveUs, Reset));
+        }
+    }
+
+    private void Release()
+    {
+        IsClosed = true;
+        Changed = null;
+        _arrived.Clear();
+        UnreadBytes = 0;
+        _fabric.Forget(this);
+        if (Peer.WaitsForRoom)
+        {
+            Peer.NotifySoon();
+        }
+    }
+
+    private void NotifySoon()
+    {
+        WaitsForRoom = false;
+        _fabric.Queue.After(_fabric.DrawDelayUs(), () => Changed?.Invoke());
+    }
+
+    private void Enqueue(byte[] bytes)
+    {
+        _lastArrivalUs = Math.Max(_lastArrivalUs, _fabric.Queue.NowUs + _fabric.DrawDelayUs() + ExtraDelayUs);
+        _sent.Enqueue((bytes, _lastArrivalUs));
+        _sentBytes += bytes.Length;
+        if (!_isTransmitting)
+        {
+            PlanTransmission();
+        }
+    }
+
+    private void PlanTransmission()
+    {
+        _isTransmitting = _sent.TryPeek(out var next);
+        if (_isTransmitting)
+        {
+            _fabric.Queue.After(Math.Max(next.ArrivesUs, _stalledUntilUs) - _fabric.Queue.NowUs, Transmit);
+        }
+    }
+
+    private void Transmit()
+    {
+        var nowUs = _fabric.Queue.NowUs;
+        if (_sent.Count == 0 || _stalledUntilUs > nowUs)
+        {
+            PlanTransmission();
+            return;
+        }
+
+        // Linux does not end an established connection for the ICMP message of a REJECT rule.
+        if (_fabric.Check(Host, Peer.Host, _servicePort) != PacketFate.Open)
+        {
+            _fabric.RetryLater(Transmit);
+            return;
+        }
+
+        if (Peer.IsClosed || Peer.IsReset)
+        {
+            _sent.Clear();
+            _sentBytes = 0;
+            _isTransmitting = false;
+            _fabric.Queue.After(_fabric.DrawDelayUs(), Reset);
+            return;
+        }
+
+        while (_sent.TryPeek(out var next) && next.ArrivesUs <= nowUs)
+        {
+            _sent.Dequeue();
+            _sentBytes -= next.Bytes.Length;
+            Peer.Arrive(next.Bytes);
+        }
+        PlanTransmission();
+        Peer.Changed?.Invoke();
+    }
+
+    private void Arrive(byte[] bytes)
+    {
+        if (bytes.Length == 0)
+        {
+            HasPeerEnded = true;
+            return;
+        }
+        _arrived.Enqueue(bytes);
+        UnreadBytes += bytes.Length;
+    }
+}

@@ -1,0 +1,24 @@
+namespace AkkaKv.Simulation.Workloads.Reference;
+
+/// <summary>The value and expiry time of a key.</summary>
+/// <param name="Payload">The key's value as a DUMP payload.</param>
+/// <param name="DeadlineMs">The Unix time at which the key expires; 0 for never.</param>
+internal sealed record KeyState(byte[] Payload, long DeadlineMs)
+{
+    public bool Equals(KeyState? other) => other is not null && DeadlineMs == other.DeadlineMs && Payload.AsSpan().SequenceEqual(other.Payload);
+
+    /// <summary>A DUMP payload ends with its checksum, which serves as the hash code.</summary>
+    public override int GetHashCode() => BitConverter.ToInt32(Payload.AsSpan(^sizeof(int))) ^ (int)DeadlineMs;
+}
+
+/// <summary>One state that a group of keys may be in.</summary>
+/// <param name="Keys">What each key holds; null: it does not exist.</param>
+/// <param name="Applied">A bit for each write with an unknown outcome that has been executed, and so cannot be executed again.</param>
+internal sealed record KeyGroupState(KeyState?[] Keys, ulong Applied)
+{
+    public bool Equals(KeyGroupState? other) => other is not null && Applied == other.Applied && Keys.SequenceEqual(other.Keys);
+
+    public override int GetHashCode() => Keys.Aggregate((int)Applied, (hash, key) => (hash * 31) + (key?.GetHashCode() ?? 0));
+
+    public KeyGroupState Without(int key) => this with { Keys = [.. Keys.Select((state, index) => index == key ? null : state)] };
+}

@@ -1,0 +1,63 @@
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Workloads.Scenarios;
+
+/// <summary>
+/// The value types and writes that a sequential client uses for a group of keys. Its commands must not depend on time or randomness, which differ in the
+/// reference engine.
+/// </summary>
+/// <param name="Types">The type of each key, which is also the end of its name.</param>
+/// <param name="Write">Generates the client's next random write request.</param>
+internal sealed record KeyGroupWritePattern(string[] Types, Func<RandomWriteContext, Request> Write)
+{
+    /// <summary>The fields of hashes that may get a deadline.</summary>
+    public static readonly string[] Fields = ["f0", "f1", "f2", "f3"];
+
+    /// <summary>
+    /// Whether the writes declare their keys. Otherwise a router cannot know their slot, and keeps no order between them and the reads of one pipeline.
+    /// </summary>
+    public bool DeclaresKeys { get; init; } = true;
+
+    public string[] NewKeys(WorkloadContext context)
+    {
+        var tag = context.NewTag();
+        return [.. Types.Select((type, index) => $"{tag}{index}:{type}")];
+    }
+
+    /// <summary>The read requests that show a key's complete state.</summary>
+    public static Request[] ReadsOf(string key) => [.. ValueReadsOf(key), Request.Read("PEXPIRETIME", key)];
+
+    private static Request[] ValueReadsOf(string key) => key[(key.LastIndexOf(':') + 1)..] switch
+    {
+        "hash" => [Request.Read("HGETALL", key), Request.Read(["HPEXPIRETIME", key, "FIELDS", $"{Fields.Length}", .. Fields])],
+        "list" => [Request.Read("LRANGE", key, "0", "-1")],
+        "set" => [Request.Read("SMEMBERS", key)],
+        "zset" => [Request.Read("ZRANGE", key, "0", "-1", "WITHSCORES")],
+        "stream" => [Request.Read("XRANGE", key, "-", "+"), Request.Read("XPENDING", key, "group", "-", "+", "100000"), Request.Read("XINFO", "GROUPS", key)],
+        var type => ModuleWritePatterns.ReadsOf(type, key) ?? [Request.Read("GET", key)],
+    };
+}
+
+/// <summary>The inputs for generating a random write request.</summary>
+/// <param name="Context">The state shared by all clients of the workload.</param>
+/// <param name="Random">The client's random source.</param>
+/// <param name="Keys">The group of keys that the write may use.</param>
+/// <param name="Number">How many writes the group has had that were not refused.</param>
+internal sealed record RandomWriteContext(WorkloadContext Context, SimulationRandom Random, IReadOnlyList<string> Keys, int Number)
+{
+    public string Key => Keys[0];
+
+    /// <summary>A value that no other write has.</summary>
+    public string Value => $"v{Context.NextNumber()}";
+
+    public string Deadline => Context.NewDistantDeadline();
+
+    public string Field => Random.Pick<string>(KeyGroupWritePattern.Fields);
+
+    public string Amount => $"{Random.Between(1, 1000)}";
+
+    public long Roll(int sides) => Random.Between(0, sides - 1);
+
+    /// <summary>A value that compresses badly enough to keep its size in files and on links.</summary>
+    public string Text(long length) => Convert.ToBase64String(Random.Bytes((int)length * 3 / 4));
+}

@@ -1,0 +1,150 @@
+using System.Globalization;
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Workloads.Search;
+
+/// <summary>Compares the reply to one query with a scan of what the keys may have held while it ran.</summary>
+/// <param name="answer">The query and its reply.</param>
+/// <param name="keys">All keys that the index covers.</param>
+/// <param name="began">When the query was sent.</param>
+/// <param name="now">When the query was answered.</param>
+/// <param name="matches">The query's filter.</param>
+internal sealed class SearchResultChecker(
+    RequestResult answer, IReadOnlyList<IndexedKey> keys, OrderedTimestamp began, OrderedTimestamp now, Func<DocumentVersion, bool> matches)
+{
+    private readonly Dictionary<string, (IndexedKey Key, KeyStates States)> _keys = keys.ToDictionary(key => key.Name, key => (key, key.StatesSince(began)));
+
+    /// <summary>The keys that match the query and did not change while it ran.</summary>
+    private IEnumerable<(IndexedKey Key, DocumentVersion Version)> Certain =>
+        _keys.Values.Where(entry => entry.States.Certain is { } version && matches(version)).Select(entry => (entry.Key, entry.States.Certain!));
+
+    /// <summary>Checks the reply to an FT.SEARCH that has room for all matches, in any order.</summary>
+    public void CheckAll()
+    {
+        var rows = ReadRows();
+        CheckCount("the total", answer.Result[0].Integer, _ => true);
+        if (Steady(_ => true).FirstOrDefault(key => !rows.Exists(row => row.Key == key.Name)) is { } missing)
+        {
+            throw Violation($"{missing} is missing");
+        }
+    }
+
+    /// <summary>Checks the reply to an FT.SEARCH for one page of matches, sorted by position.</summary>
+    /// <param name="offset">The number of matches before the result page.</param>
+    /// <param name="count">The size of the result page.</param>
+    /// <param name="totalMax">The K of a KNN query.</param>
+    public void CheckPage(int offset, int count, int totalMax = int.MaxValue)
+    {
+        var rows = ReadRows();
+        CheckCount("the total", answer.Result[0].Integer, _ => true, totalMax);
+
+        // A document that changes may occupy a position in the page and then be left out.
+        var changing = CountPossible(_ => true) - Certain.Count();
+        if (rows.Count > count || rows.Count < Math.Min(count, Certain.Count() - offset) - changing)
+        {
+            throw Violation($"the page has {rows.Count} documents");
+        }
+
+        var last = -1;
+        foreach (var (place, row) in rows.Index().Where(row => _keys[row.Item.Key].States.Certain is not null))
+        {
+            var position = row.Version.Position;
+            if (position < last || offset + place + changing < Certain.Count(other => other.Version.Position < position)
+                || offset + place >= CountPossible(other => other.Position <= position))
+            {
+                throw Violation($"{_keys[row.Key].Key} is not in its place");
+            }
+
+            last = position;
+        }
+
+        if (offset == 0)
+        {
+            CheckReturned(rows, version => version.Position < last);
+        }
+    }
+
+    /// <summary>Checks the reply to an FT.AGGREGATE that counts the documents of each color.</summary>
+    public void CheckGroups()
+    {
+        var groups = answer.Result.Items.Skip(1).ToLookup(row => Field(row, "color"), row => Number(row, "count"));
+        if (groups.FirstOrDefault(group => group.Count() > 1) is { } twice)
+        {
+            throw Violation($"the group {twice.Key} is returned twice");
+        }
+
+        foreach (var color in DocumentVersion.Colors)
+        {
+            CheckCount($"the count of {color}", groups[color].Sum(), version => version.Color == color);
+        }
+
+        CheckCount("the sum of the counts", groups.Sum(group => group.Sum()), _ => true);
+    }
+
+    private static string? Field(RespValue fields, string name) => fields.Items.Chunk(2).FirstOrDefault(pair => pair[0].Text == name)?[^1].Text;
+
+    private long Number(RespValue fields, string name) =>
+        long.TryParse(Field(fields, name), CultureInfo.InvariantCulture, out var number) ? number : throw Violation($"{fields} has no {name}");
+
+    private List<(string Key, DocumentVersion Version)> ReadRows()
+    {
+        var rows = new List<(string Key, DocumentVersion Version)>();
+        foreach (var row in answer.Result.Items.Skip(1).Chunk(2))
+        {
+            var (name, number) = (row[0].Text, Number(row[^1], "number"));
+            if (rows.Exists(earlier => earlier.Key == name))
+            {
+                throw Violation($"{name} is returned twice");
+            }
+
+            if (!_keys.TryGetValue(name, out var entry))
+            {
+                throw Violation($"{name} is returned, but no client wrote it");
+            }
+
+            if (entry.States.Versions.Find(version => version.Number == number && matches(version)) is not { } shown)
+            {
+                throw Violation($"document {number} is returned for {entry.Key}");
+            }
+
+            // A search shows only committed writes, so later ones must find this one too.
+            shown.Confirmed ??= now;
+            rows.Add((name, shown));
+        }
+
+        return rows;
+    }
+
+    /// <summary>The keys that match all the time, whether they change or not.</summary>
+    private IEnumerable<IndexedKey> Steady(Func<DocumentVersion, bool> isCounted) =>
+        _keys.Values.Where(entry => !entry.States.MayBeMissing && entry.States.Versions.TrueForAll(version => matches(version) && isCounted(version)))
+            .Select(entry => entry.Key);
+
+    private int CountPossible(Func<DocumentVersion, bool> isCounted) =>
+        _keys.Values.Count(entry => entry.States.Versions.Exists(version => matches(version) && isCounted(version)));
+
+    private void CheckCount(string what, long count, Func<DocumentVersion, bool> isCounted, int countMax = int.MaxValue)
+    {
+        var (certain, possible) = (Steady(isCounted).Count(), CountPossible(isCounted));
+        var unchanged = Certain.Count(entry => isCounted(entry.Version));
+        var least = certain <= countMax && possible <= countMax ? certain : Math.Min(unchanged, countMax) - (possible - unchanged);
+        if (count < least || count > Math.Min(possible, countMax))
+        {
+            throw Violation($"{what} is {count}, but a scan finds {certain} to {possible}");
+        }
+    }
+
+    private void CheckReturned(List<(string Key, DocumentVersion Version)> rows, Func<DocumentVersion, bool> isDue)
+    {
+        foreach (var (key, version) in Certain)
+        {
+            if (isDue(version) && !rows.Exists(row => row.Key == key.Name))
+            {
+                throw Violation($"{key} is missing");
+            }
+        }
+    }
+
+    private InvariantViolation Violation(string problem) => new("search", $"{problem}: {answer}");
+}

@@ -1,0 +1,103 @@
+using System.Text;
+using AkkaKv.Backup;
+using AkkaKv.Backup.Targets;
+using AkkaKv.Commands.Search;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+using AkkaKv.Tests.Commands.Harness;
+
+namespace AkkaKv.Tests.Backups.Replay;
+
+/// <summary>A restore target that executes each command at once on an engine in import-mode. It always reports its batch as full, so it sees every position at which a batch may end.</summary>
+internal sealed class EngineRestoreTarget : IReplayTarget
+{
+    public const string EndOfBatch = "|";
+
+    public EngineRestoreTarget()
+    {
+        Require("CONFIG", "SET", "import-mode", "yes");
+        Require("CLIENT", "IMPORT-SOURCE", "ON");
+        Require("CLIENT", "CAPA", "replay");
+    }
+
+    public TestNode Node { get; } = new();
+
+    /// <summary>The names of the commands that the target has received, with <see cref="EndOfBatch"/> after each batch.</summary>
+    public List<string> Calls { get; } = [];
+
+    public List<SlotSet> Cleared { get; } = [];
+
+    public long LargestCommandBytes { get; private set; }
+
+    /// <summary>The slots whose data the next commit reports as lost.</summary>
+    public SlotSet Lost { get; set; } = SlotSet.None;
+
+    public bool IsFull => true;
+
+    public void Write(int database, in Arguments command)
+    {
+        var words = new string[command.Count];
+        for (var i = 0; i < words.Length; i++)
+        {
+            words[i] = Encoding.Latin1.GetString(command[i]);
+        }
+
+        Calls.Add(words[0]);
+        LargestCommandBytes = Math.Max(LargestCommandBytes, command.TotalLength);
+        Require("SELECT", $"{database}");
+        Require(words);
+        Require("SELECT", "0");
+    }
+
+    public void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
+        Write(database, new OwnedArguments("SET"u8.ToArray(), key.ToArray(), value.ToArray()).View);
+
+    public ValueTask MakeRoomAsync(CancellationToken stop)
+    {
+        Calls.Add(EndOfBatch);
+        return ValueTask.CompletedTask;
+    }
+
+    public Task ClearAsync(SlotSet slots, int? database, CancellationToken stop)
+    {
+        Cleared.Add(slots);
+
+        // A real target flushes the database when all slots are cleared.
+        if (slots.IsAll && database is null or 0)
+        {
+            Node.Engine.Definitions.ReplaceIndexes(IndexDefinitionSet.Empty);
+        }
+
+        foreach (var (index, key, _) in ReplayTest.KeysOf(Node).Where(it => it.Database == (database ?? it.Database) && slots.Has(KeySlot.Of(it.Key))))
+        {
+            Node.Store[index].Remove(key);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public Task BroadcastAsync(OwnedArguments command, CancellationToken stop)
+    {
+        // A real target may repeat the command.
+        Write(0, command.View);
+        Write(0, command.View);
+        return Task.CompletedTask;
+    }
+
+    public Task SetIndexesAsync(IndexDefinitionSet indexes, CancellationToken stop) =>
+        indexes.Count + Node.Engine.Indexes.All.Count > 0 ? BroadcastAsync(indexes.ToCommand(keepsOthers: false), stop) : Task.CompletedTask;
+
+    public Task<SlotSet> CommitAsync(CancellationToken stop)
+    {
+        (var lost, Lost) = (Lost, SlotSet.None);
+        return Task.FromResult(lost);
+    }
+
+    private void Require(params string[] words)
+    {
+        if (Node.Do(words) is { IsError: true } error)
+        {
+            Assert.Fail($"{string.Join(' ', words.Take(12))}: {error}");
+        }
+    }
+}

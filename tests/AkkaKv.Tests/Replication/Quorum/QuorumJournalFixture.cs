@@ -1,0 +1,93 @@
+using System.Globalization;
+using Akka.Event;
+using AkkaKv.Node;
+using AkkaKv.Node.Durability;
+using AkkaKv.Platform;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Tests.Replication.Quorum;
+
+/// <summary>Simulates one run of a data node with only its quorum.json: the journal and that file are real, and the data files are represented by values.</summary>
+internal sealed class QuorumJournalFixture
+{
+    public const string Boot = "first boot";
+
+    public static readonly string[] Members = ["a:1", "b:1", "c:1"];
+
+    private readonly RecordingLog _log = new();
+
+    /// <summary>Starts the process; it has not loaded anything yet.</summary>
+    public QuorumJournalFixture(string directory, string boot = Boot)
+    {
+        var file = new QuorumFile(SystemDisk.Instance, directory);
+        Journal = new MemberStateJournal(Standing, History, file, boot, new MemberStateMessages("shard1", file.FilePath), _log);
+        Journal.Begin();
+    }
+
+    public QuorumMemberState Standing { get; } = new("a:1");
+
+    public ReplicationHistory History { get; } = new(new ReplicationBuffer(), SystemRandom.Instance.NextReplicationId());
+
+    public MemberStateJournal Journal { get; }
+
+    public StartupDataVerdict Verdict { get; private set; } = null!;
+
+    public List<(LogLevel Level, string Text)> Log => _log.Lines;
+
+    /// <summary>An append-only file that has everything up to now.</summary>
+    public LoadedFiles AppendOnlyFile => new(History.Id.ToString(), History.Offset, IsAppendOnly: true, HasKeys: true);
+
+    /// <summary>An RDB file that is saved now.</summary>
+    public LoadedFiles RdbFile => AppendOnlyFile with { IsAppendOnly = false };
+
+    /// <summary>Simulates loading the data files. The node then continues their replication history, unless it is a master that still waits to learn its role.</summary>
+    public QuorumJournalFixture Load(LoadedFiles files, bool keepsStream = true)
+    {
+        Verdict = Journal.Examine(files);
+        if (files.History is { } text && ReplicationId.TryParse(System.Text.Encoding.ASCII.GetBytes(text), out var id))
+        {
+            History.Restore(Verdict.KeepsHistory ? id : SystemRandom.Instance.NextReplicationId(), files.Offset);
+        }
+
+        if (keepsStream)
+        {
+            History.Follow();
+        }
+
+        Journal.Loaded();
+        return this;
+    }
+
+    /// <summary>Appends the replication stream record that admits this node to the quorum. The record is not in the node's files yet.</summary>
+    public void Mark(long epoch, params string[] members)
+    {
+        History.Buffer.Append(new byte[50]);
+        Standing.Lead(new QuorumEpochMarker(epoch, members.Length > 0 ? members : Members));
+        Journal.Marked();
+    }
+
+    /// <summary>The node gets 100 bytes of writes, and its files have everything.</summary>
+    public void Write(DurabilityLevel by)
+    {
+        History.Buffer.Append(new byte[100]);
+        Journal.SetKept(by == DurabilityLevel.Memory ? null : History.Offset, by);
+    }
+
+    private sealed class RecordingLog : ILog
+    {
+        public List<(LogLevel Level, string Text)> Lines { get; } = [];
+
+        public void Debug(string format, params object?[] arguments) => Add(LogLevel.DebugLevel, format, arguments);
+
+        public void Info(string format, params object?[] arguments) => Add(LogLevel.InfoLevel, format, arguments);
+
+        public void Warning(string format, params object?[] arguments) => Add(LogLevel.WarningLevel, format, arguments);
+
+        public void Error(string format, params object?[] arguments) => Add(LogLevel.ErrorLevel, format, arguments);
+
+        public void Error(Exception cause, string format, params object?[] arguments) => Add(LogLevel.ErrorLevel, format, arguments);
+
+        private void Add(LogLevel level, string format, object?[] arguments) =>
+            Lines.Add((level, string.Format(CultureInfo.InvariantCulture, format, arguments)));
+    }
+}

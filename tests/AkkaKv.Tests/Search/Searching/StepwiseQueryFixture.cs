@@ -1,0 +1,85 @@
+using System.Buffers;
+using System.Text;
+using AkkaKv.Protocol;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Indexes;
+using AkkaKv.Search.Matching;
+using AkkaKv.Search.Schema;
+using AkkaKv.Search.Searching;
+using AkkaKv.Tests.Commands.Harness;
+
+namespace AkkaKv.Tests.Search.Searching;
+
+/// <summary>
+/// An index beside a node's own, whose queries the test runs step by step. Blanks separate arguments, and a tilde stands for a blank inside one.
+/// </summary>
+internal sealed class StepwiseQueryFixture : IDisposable
+{
+    private readonly TestNode _node = new();
+
+    public StepwiseQueryFixture(string schema) => Index = new SearchIndex(DefinitionParser.Parse(ArgumentsOf(Split("FT.CREATE i " + schema))), _node.Store);
+
+    public SearchIndex Index { get; }
+
+    public static string[] Split(string line) => [.. line.Split(' ').Select(argument => argument.Replace('~', ' '))];
+
+    public static string Vector(params float[] components) => Encoding.Latin1.GetString([.. components.SelectMany(BitConverter.GetBytes)]);
+
+    /// <summary>Runs all steps of a piece of index work, and returns their number.</summary>
+    public static int Finish(IEnumerable<WorkStep> steps) => steps.Count();
+
+    public static RespValue ReplyOf(QueryScope scope)
+    {
+        (byte[] bytes, int position) = (scope.Reply.Output.ToArray(), 0);
+        Assert.Equal(ParseStatus.Ok, new ReplyReader().Read(bytes, ref position, out RespValue value));
+        Assert.Equal(bytes.Length, position);
+        return value;
+    }
+
+    /// <summary>Runs a command whose first argument is the key that it changes.</summary>
+    public void Write(params string[] command)
+    {
+        Assert.False(_node.Do(command).IsError);
+        Index.Refresh(Encoding.Latin1.GetBytes(command[1]), _node.NowMs);
+    }
+
+    public IQueryRequest Parse(params string[] arguments) => SearchRequest.Parse(ArgumentsOf(["FT.SEARCH", "i", .. arguments]), Index.Definition, 2);
+
+    public QueryScope NewScope(int respVersion = 2, IReadOnlyList<ReadOnlyMemory<byte>>? statistics = null) =>
+        new() { NowMs = _node.NowMs, Reply = new ReplyWriter(new OutputBuffer()) { RespVersion = respVersion }, Statistics = statistics ?? [] };
+
+    public ReadOnlyMemory<byte> StatisticsFor(IQueryRequest request)
+    {
+        var statistics = new ArrayBufferWriter<byte>();
+        Finish(TextStatistics.Collect(Index, request.Query, statistics));
+        return statistics.WrittenMemory;
+    }
+
+    public ReadOnlyMemory<byte> PartOf(IQueryRequest request, IReadOnlyList<ReadOnlyMemory<byte>>? statistics = null)
+    {
+        var part = new ArrayBufferWriter<byte>();
+        Finish(request.AnswerPart(Index, NewScope(statistics: statistics), part));
+        return part.WrittenMemory;
+    }
+
+    /// <summary>Answers a request, and calls <paramref name="afterStep"/> with the number of each step, from 0.</summary>
+    public RespValue Answer(IQueryRequest request, Action<int>? afterStep = null)
+    {
+        QueryScope scope = NewScope();
+        int number = 0;
+        foreach (WorkStep _ in request.Answer(Index, scope))
+        {
+            afterStep?.Invoke(number++);
+        }
+
+        return ReplyOf(scope);
+    }
+
+    public void Dispose()
+    {
+        Index.Dispose();
+        _node.Dispose();
+    }
+
+    private static Arguments ArgumentsOf(string[] arguments) => new OwnedArguments([.. arguments.Select(Encoding.Latin1.GetBytes)]).View;
+}
