@@ -151,6 +151,7 @@ internal static class RestoreJob
         var removed = options.Match is null ? "all its keys" : "its matching keys";
         throw new BackupException(BackupFailureKind.InUse, state.Mark is { } mark
             ? $"The target has an unfinished {mark.Job} ({mark.Description}). Run that again, or add --replace to remove {removed}"
-            : $"The target is not empty (keys: {state.Keys}). Restore into an empty cluster, or add --replace to remove {removed}");
+            : $"The target is not empty (keys: {state.Keys}). Restore into an empty cluster, or add --replace to remove {removed}, "
+                + "including those written after the backup");
     }
 }

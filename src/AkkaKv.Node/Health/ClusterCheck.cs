@@ -91,7 +91,8 @@ internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster clust
         else if (view.HasShards && missing > 0)
         {
             yield return new("slots_unassigned", Severity.Down, "Some slots have no shard that the sentinels watch",
-                "Start that shard's nodes with their files. Replacement nodes start WITHOUT its keys.")
+                "Start that shard's nodes with their files. Replacement nodes start WITHOUT its keys. "
+                    + "If you have just removed the shard, wait until spares have taken its slots, and then restore a backup.")
             {
                 Subject = $"{missing} of {KeySlot.Count}",
             };

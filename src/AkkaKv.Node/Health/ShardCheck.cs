@@ -4,7 +4,11 @@ namespace AkkaKv.Node.Health;
 internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
 {
     private const string LossAdvice = "Only if their data are gone for good, start empty nodes at their addresses and accept the loss. "
-        + "The command shows the plan; without its last word it LOSES the acknowledged writes that the remaining nodes lack.";
+        + "The command, which a sentinel's status shows, prints the plan; without dryrun it LOSES the acknowledged writes that the remaining nodes lack. "
+        + EmptyShardAdvice;
+
+    private const string EmptyShardAdvice =
+        "With automatic shards, if no node has its files, send each sentinel SENTINEL REMOVE with the shard's name, and restore a backup.";
 
     private ObservedNode Master => shard.Master;
 
@@ -98,7 +102,7 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
             ? new("master_down", Severity.Down, "The master is down or does not answer",
                 "The sentinels replace it after down-after. If they do not, their logs say why.")
         : new("master_down", Severity.Down, "The master is down, and no replica can take over",
-            "Start the shard's nodes with their files. If all their files are lost, see docs/backups.md.");
+            $"Start the shard's nodes with their files. {EmptyShardAdvice}");
 
     private HealthFinding? FindWeakness()
     {
