@@ -72,10 +72,15 @@ public sealed class CommandContext
     /// <summary>Whether the command comes from this server's master. Such commands ignore local expiry and read-only mode.</summary>
     public bool IsFromMaster => Session.Kind == SessionKind.Master;
 
-    /// <summary>Whether the command repeats what another server has executed: this server's master, the source of a slot move, or the source of an import. Only that other server decides which keys have expired.</summary>
+    /// <summary>
+    /// Whether the command repeats what another server has executed: this server's master, the source of a slot move, or the source of an import. Only that
+    /// other server decides which keys have expired.
+    /// </summary>
     internal bool IsReplicated => IsFromMaster || Session.Import is not null || (Session.ReplaysStream && IsFromImportTool);
 
-    /// <summary>Whether another server decides which keys have expired. Also true for a tool in <c>import-mode</c>, which is otherwise an ordinary client.</summary>
+    /// <summary>
+    /// Whether another server decides which keys have expired. Also true for a tool in <c>import-mode</c>, which is otherwise an ordinary client.
+    /// </summary>
     internal bool IgnoresExpiry => IsReplicated || IsFromImportTool;
 
     private bool IsFromImportTool => Session.IsImportSource && Settings.ImportMode;
@@ -89,7 +94,10 @@ public sealed class CommandContext
     /// <summary>Whether the command may block: not in a transaction or script, and never on the link from a master.</summary>
     public bool MayWait => !IsInTransaction && !IsInScript && !IsFromMaster;
 
-    /// <summary>Sets the connection, the request and the database for the next command. Unchanged references are not reassigned, because a comparison is cheaper than the garbage collector's write barrier.</summary>
+    /// <summary>
+    /// Sets the connection, the request and the database for the next command. Unchanged references are not reassigned, because a comparison is cheaper than
+    /// the garbage collector's write barrier.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void Begin(ClientSession session, in Arguments request, Database database)
     {
@@ -169,7 +177,10 @@ public sealed class CommandContext
         NotifyKeyspaceEvent(KeyspaceEvents.Generic, "del"u8, key);
     }
 
-    /// <summary>For multi-key commands: prefetches the key at argument <paramref name="first"/> and the following ones, which are <paramref name="step"/> arguments apart. Returns the argument index at which to prefetch again.</summary>
+    /// <summary>
+    /// For multi-key commands: prefetches the key at argument <paramref name="first"/> and the following ones, which are <paramref name="step"/> arguments
+    /// apart. Returns the argument index at which to prefetch again.
+    /// </summary>
     internal int LookAhead(int first, int step) => Engine.LookAhead(Database, Args, first, step);
 
     /// <summary>
@@ -340,7 +351,10 @@ public sealed class CommandContext
             : AccessClock.At(NowMs);
     }
 
-    /// <summary>Whether the running command removes an expired key, or expired hash fields, that it finds. A write command must do so, even while the key's slot is being moved to another shard.</summary>
+    /// <summary>
+    /// Whether the running command removes an expired key, or expired hash fields, that it finds. A write command must do so, even while the key's slot is
+    /// being moved to another shard.
+    /// </summary>
     internal bool MayExpire(ReadOnlySpan<byte> key) =>
         Engine.ExpiresKeys(NowMs) && (Row.Has(CommandFlags.Write) && !ReadsCopy() ? Engine.Owns(key) : Engine.Expiry.Decides(key));
 

@@ -315,7 +315,10 @@ public sealed class CommandEngine : IDisposable
     /// <param name="session">The session that sent the request.</param>
     /// <param name="request">The request; it is not kept, so its buffer may be reused afterwards.</param>
     /// <param name="nowMs">The current time in Unix milliseconds.</param>
-    /// <param name="follows">Whether this request directly follows another executed request. Its timing then starts where the previous request ended, which saves one of two clock reads.</param>
+    /// <param name="follows">
+    /// Whether this request directly follows another executed request. Its timing then starts where the previous request ended, which saves one of two clock
+    /// reads.
+    /// </param>
     public ExecutionResult Execute(ClientSession session, in Arguments request, long nowMs, bool follows = false)
     {
         if (session.IsClosing)
@@ -417,7 +420,10 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Unblocks a session whose reply has been written. Its host is notified when the running command ends.</summary>
     internal void Unblock(ClientSession session) => Waiting.Finish(session);
 
-    /// <summary>Whether commands that change no data may be sent to replicas. False on a replica, which only relays; during a planned failover, when the replication offset must not advance; and without a lease, when another node may be the master.</summary>
+    /// <summary>
+    /// Whether commands that change no data may be sent to replicas. False on a replica, which only relays; during a planned failover, when the replication
+    /// offset must not advance; and without a lease, when another node may be the master.
+    /// </summary>
     internal bool MaySendToReplicas => !Replication.IsReplica && !Replication.IsFailingOver && !Replication.IsFenced && !Pause.IsForFailover;
 
     /// <summary>

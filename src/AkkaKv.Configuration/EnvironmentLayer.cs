@@ -122,7 +122,10 @@ internal static partial class EnvironmentLayer
         return false;
     }
 
-    /// <summary>Container platforms set variables for a service called "akkakv…" in every process, such as AKKAKV_PORT=tcp://10.0.0.1:6379. A service "akkakv-gateway" yields AKKAKV_GATEWAY_PORT, which differs from our setting only by its value.</summary>
+    /// <summary>
+    /// Container platforms set variables for a service called "akkakv…" in every process, such as AKKAKV_PORT=tcp://10.0.0.1:6379. A service "akkakv-gateway"
+    /// yields AKKAKV_GATEWAY_PORT, which differs from our setting only by its value.
+    /// </summary>
     private static bool IsServiceAddress(string name, string value) =>
         name.EndsWith("_PORT", StringComparison.Ordinal) && value.Contains("://", StringComparison.Ordinal);
 

@@ -28,7 +28,9 @@ public class HoconSubstitution : IHoconElement, IMightBeAHoconObject
     /// <summary>Line and column of the dollar sign, for errors; 1-based.</summary>
     internal (int Line, int Column) Position { get; init; }
 
-    /// <summary>The field whose value contains this substitution, so that <c>a = ${a} …</c> finds the earlier value; null inside an object that is an array element.</summary>
+    /// <summary>
+    /// The field whose value contains this substitution, so that <c>a = ${a} …</c> finds the earlier value; null inside an object that is an array element.
+    /// </summary>
     internal HoconValue? Field { get; init; }
 
     /// <summary>The absolute path of <see cref="Field"/>.</summary>

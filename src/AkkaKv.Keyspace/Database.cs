@@ -162,7 +162,10 @@ public sealed class Database
         return new Entry(slot);
     }
 
-    /// <summary>Like <see cref="SetString"/>, without a second lookup, for a key that was just found and keeps its expiry. Returns false and changes nothing unless the key's string is stored inside the key's memory block and the new value has a suitable size for that block. Entries stay valid.</summary>
+    /// <summary>
+    /// Like <see cref="SetString"/>, without a second lookup, for a key that was just found and keeps its expiry. Returns false and changes nothing unless the
+    /// key's string is stored inside the key's memory block and the new value has a suitable size for that block. Entries stay valid.
+    /// </summary>
     public bool TryOverwriteString(Entry entry, ReadOnlySpan<byte> value)
     {
         var block = entry.Block;
@@ -339,7 +342,10 @@ public sealed class Database
         where TState : allows ref struct =>
         TableIteration.Scan(Table, cursor, ref state, visit);
 
-    /// <summary>Visits at most <paramref name="maxKeys"/> expired keys, roughly the earliest first, and returns how many. The visitor may remove the key that it is given, but must not change any other key. Keys that it does not remove are visited again by the next call.</summary>
+    /// <summary>
+    /// Visits at most <paramref name="maxKeys"/> expired keys, roughly the earliest first, and returns how many. The visitor may remove the key that it is
+    /// given, but must not change any other key. Keys that it does not remove are visited again by the next call.
+    /// </summary>
     public int ExpireSome<TState>(long nowMs, int maxKeys, ref TState state, EntryVisitor<TState> expired)
         where TState : allows ref struct
     {

@@ -58,7 +58,10 @@ public readonly unsafe struct Entry
         }
     }
 
-    /// <summary>The key's 24 bits of eviction data, which the database's owner interprets: the last access in seconds (LRU), or minutes and a logarithmic counter (LFU). A new key has <see cref="Store.NewEntryClock"/>; the setter drops higher bits.</summary>
+    /// <summary>
+    /// The key's 24 bits of eviction data, which the database's owner interprets: the last access in seconds (LRU), or minutes and a logarithmic counter (LFU).
+    /// A new key has <see cref="Store.NewEntryClock"/>; the setter drops higher bits.
+    /// </summary>
     public uint AccessClock
     {
         get => _block.AccessClock;
@@ -88,7 +91,9 @@ public readonly unsafe struct Entry
     /// <summary>The entry's slot in the hash table; empty if the entry was not found through the table.</summary>
     internal Slot Slot => _slot;
 
-    /// <summary>Whether the key has expired at <paramref name="nowMs"/>, Unix milliseconds. As in Redis, a key is still live during the millisecond of its expiry time.</summary>
+    /// <summary>
+    /// Whether the key has expired at <paramref name="nowMs"/>, Unix milliseconds. As in Redis, a key is still live during the millisecond of its expiry time.
+    /// </summary>
     public bool IsExpired(long nowMs)
     {
         var expireAtMs = _block.ExpireAtMs;

@@ -72,7 +72,9 @@ internal readonly unsafe struct EntryBlock
 
     public byte SizeClass => IsWide ? _block[2] : SizeClasses.ClassOf(NarrowSize);
 
-    /// <summary>One bit for each running snapshot, which records whether that snapshot has visited the entry; see <see cref="Snapshots.DatabaseSnapshot"/>.</summary>
+    /// <summary>
+    /// One bit for each running snapshot, which records whether that snapshot has visited the entry; see <see cref="Snapshots.DatabaseSnapshot"/>.
+    /// </summary>
     public byte SnapshotMarks
     {
         get => _block[3];
@@ -224,7 +226,10 @@ internal readonly unsafe struct EntryBlock
         return entry;
     }
 
-    /// <summary>Allocates a replacement entry in <paramref name="heap"/> with this entry's type, encoding, access clock and value, but with another key or with room for an expiry. An inline value is copied and an out-of-line value is handed over, so free this block with <see cref="FreeHead"/> afterwards.</summary>
+    /// <summary>
+    /// Allocates a replacement entry in <paramref name="heap"/> with this entry's type, encoding, access clock and value, but with another key or with room for
+    /// an expiry. An inline value is copied and an out-of-line value is handed over, so free this block with <see cref="FreeHead"/> afterwards.
+    /// </summary>
     /// <param name="owner">The heap that this entry is in.</param>
     /// <param name="heap">The heap in which to allocate the replacement entry.</param>
     /// <param name="key">The key of the replacement entry.</param>

@@ -142,7 +142,9 @@ public sealed class Store : IDisposable
         }
     }
 
-    /// <summary>Whether the system is out of memory and the store has had to use its emergency reserve. Commands that need memory should then be refused.</summary>
+    /// <summary>
+    /// Whether the system is out of memory and the store has had to use its emergency reserve. Commands that need memory should then be refused.
+    /// </summary>
     public bool IsShortOfMemory => _reserve.IsDepleted;
 
     private IEnumerable<NativeHeap> AllHeaps => _databases.Select(database => database.Contents.Heap).Concat(_derivedHeaps);
@@ -165,7 +167,10 @@ public sealed class Store : IDisposable
     /// <exception cref="OutOfMemoryException">The system has no more memory.</exception>
     public LargeValueReceiveBuffer CreateLargeValue(int length) => new(length, _heaps.Source);
 
-    /// <summary>The receive buffer of a large value that the store may take over. If a string is stored from exactly these bytes while this property is set, the store keeps the buffer instead of copying it.</summary>
+    /// <summary>
+    /// The receive buffer of a large value that the store may take over. If a string is stored from exactly these bytes while this property is set, the store
+    /// keeps the buffer instead of copying it.
+    /// </summary>
     public LargeValueReceiveBuffer? Offered
     {
         get => _heaps.Offered;
@@ -245,7 +250,10 @@ public sealed class Store : IDisposable
     /// <summary>A database by its number, 0 to <see cref="DatabaseCount"/> - 1. The object stays the same for the store's life.</summary>
     public Database this[int index] => _databases[index];
 
-    /// <summary>Begins a point-in-time snapshot of all databases, in a time that does not depend on their size. Returns null if <see cref="StoreSnapshot.CountMax"/> snapshots are already running.</summary>
+    /// <summary>
+    /// Begins a point-in-time snapshot of all databases, in a time that does not depend on their size. Returns null if <see cref="StoreSnapshot.CountMax"/>
+    /// snapshots are already running.
+    /// </summary>
     /// <param name="inParts">
     /// Whether hashes, sets and sorted sets of more than some hundred elements are visited element by element: then neither visiting nor changing one takes
     /// long.
@@ -393,7 +401,10 @@ public sealed class Store : IDisposable
         return heap;
     }
 
-    /// <summary>Frees a heap from <see cref="CreateDerivedHeap"/>, on a background thread if the store has one. The heap is excluded from the store's memory usage immediately.</summary>
+    /// <summary>
+    /// Frees a heap from <see cref="CreateDerivedHeap"/>, on a background thread if the store has one. The heap is excluded from the store's memory usage
+    /// immediately.
+    /// </summary>
     internal void FreeDerivedHeap(NativeHeap heap)
     {
         if (!_derivedHeaps.Remove(heap))

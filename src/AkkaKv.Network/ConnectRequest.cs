@@ -15,7 +15,10 @@ public sealed record ConnectRequest(string Host, int Port, TlsContext? Tls = nul
     /// <summary>The limit for lookup and connecting together, and again for the TLS handshake; null: the limits of <see cref="TcpConnector"/>.</summary>
     public TimeSpan? Timeout { get; init; }
 
-    /// <summary>Requests that the threads that serve accepted sockets serve this socket too. That is faster, but blocks a thread while connecting. It applies only to an IP address, without TLS or other options.</summary>
+    /// <summary>
+    /// Requests that the threads that serve accepted sockets serve this socket too. That is faster, but blocks a thread while connecting. It applies only to an
+    /// IP address, without TLS or other options.
+    /// </summary>
     public bool SharesAcceptedThreads { get; init; }
 
     /// <summary>

@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Network;
 
-/// <summary>A pool of receive buffers. Idle connections hold none, so each thread needs only one, which stays in the CPU cache. If another thread finishes a batch of requests, the buffer comes back through a shared pool.</summary>
+/// <summary>
+/// A pool of receive buffers. Idle connections hold none, so each thread needs only one, which stays in the CPU cache. If another thread finishes a batch of
+/// requests, the buffer comes back through a shared pool.
+/// </summary>
 internal static class ReceiveBuffers
 {
     /// <summary>The size of a buffer, in bytes.</summary>
@@ -36,7 +39,9 @@ internal static class ReceiveBuffers
         return GC.AllocateUninitializedArray<byte>(Size);
     }
 
-    /// <summary>Returns a buffer, or a larger one from <see cref="LargeArrayPool"/>. If the pool is full, the buffer is left to the garbage collector.</summary>
+    /// <summary>
+    /// Returns a buffer, or a larger one from <see cref="LargeArrayPool"/>. If the pool is full, the buffer is left to the garbage collector.
+    /// </summary>
     public static void Return(byte[] buffer)
     {
         if (buffer.Length != Size)

@@ -4,7 +4,9 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Network;
 
-/// <summary>Keeps the last DNS answer for each name, for use while the name server is silent or failing (as in RFC 8767). A fresh answer always takes precedence.</summary>
+/// <summary>
+/// Keeps the last DNS answer for each name, for use while the name server is silent or failing (as in RFC 8767). A fresh answer always takes precedence.
+/// </summary>
 /// <param name="lookups">Resolves host names through the name server.</param>
 /// <param name="patience">How long to wait for a fresh answer when an earlier one is known.</param>
 internal sealed class StaleAddressCache(HostLookups lookups, TimeSpan patience)

@@ -75,7 +75,8 @@ public sealed class SystemNetwork : INetwork
                 { SharesAcceptedThreads: true, Tls: null, Source: null } when IPAddress.TryParse(request.Host, out var address) =>
                     ConnectBlocking(new IPEndPoint(address, request.Port)),
                 { IsLongLived: true, Tls: null } => SystemSocket.Unwatched(
-                    await TcpConnector.ConnectAsync(request.Host, request.Port, CancellationToken.None, request.Source, isUnwatched: true).ConfigureAwait(false)),
+                    await TcpConnector.ConnectAsync(request.Host, request.Port, CancellationToken.None, request.Source, isUnwatched: true)
+                        .ConfigureAwait(false)),
                 _ => await TcpConnector.ConnectAsync(request.Host, request.Port, request.Tls, request.Source).ConfigureAwait(false),
             });
         }

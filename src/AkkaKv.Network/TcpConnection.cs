@@ -28,7 +28,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>The largest initial buffer for a connection that has needed more than the standard size before.</summary>
     private const int RoomWantedMax = 256 * 1024;
 
-    /// <summary>The most bytes of one receive into memory that the subclass supplies. Such a receive counts as a quarter of the receives allowed before the thread yields.</summary>
+    /// <summary>
+    /// The most bytes of one receive into memory that the subclass supplies. Such a receive counts as a quarter of the receives allowed before the thread
+    /// yields.
+    /// </summary>
     private const int ElsewhereAtOnceMax = 256 * 1024;
 
     private readonly ConnectedSocket _socket;

@@ -82,7 +82,10 @@ internal sealed class UnixAcceptor : IListener
         }
     }
 
-    /// <summary>Removes a stale socket file. Redis removes any file at the path. We remove only a socket without a listener, so that no running server is cut off and no regular file is lost.</summary>
+    /// <summary>
+    /// Removes a stale socket file. Redis removes any file at the path. We remove only a socket without a listener, so that no running server is cut off and no
+    /// regular file is lost.
+    /// </summary>
     private static void RemoveLeftOver(string path, UnixDomainSocketEndPoint endPoint)
     {
         if (Directory.Exists(path))

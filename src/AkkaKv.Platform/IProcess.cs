@@ -1,6 +1,8 @@
 namespace AkkaKv.Platform;
 
-/// <summary>Information about a node's process from the operating system and the runtime. INFO shows it, so it affects a node's replies. Safe from any thread.</summary>
+/// <summary>
+/// Information about a node's process from the operating system and the runtime. INFO shows it, so it affects a node's replies. Safe from any thread.
+/// </summary>
 public interface IProcess
 {
     /// <summary>The properties that do not change while the process runs.</summary>

@@ -13,7 +13,10 @@ public enum ProcessLiveness
     Absent,
 }
 
-/// <summary>Detects whether a local process is alive, by a beacon: a random name that the kernel holds for the process until the last of its threads has ended. No name is used twice. Safe from any thread.</summary>
+/// <summary>
+/// Detects whether a local process is alive, by a beacon: a random name that the kernel holds for the process until the last of its threads has ended. No name
+/// is used twice. Safe from any thread.
+/// </summary>
 public interface IProcessLivenessBeacons
 {
     /// <summary>The name that the kernel holds to show that this process is alive; empty if the process can have no such beacon.</summary>

@@ -5,7 +5,9 @@ namespace AkkaKv.Protocol;
 /// <summary>An argument's offset and length, relative to the first byte of its request.</summary>
 internal readonly record struct ArgumentRange(int Offset, int Length)
 {
-    /// <summary>Marks an argument that was received outside the receive buffer. Its address is stored in an extra entry after the request's argument ranges.</summary>
+    /// <summary>
+    /// Marks an argument that was received outside the receive buffer. Its address is stored in an extra entry after the request's argument ranges.
+    /// </summary>
     public const int Elsewhere = -1;
 
     /// <summary>Packs the address of an argument received outside the buffer into an offset and a length.</summary>

@@ -39,7 +39,10 @@ public sealed class ReplyWriter(OutputBuffer output)
     /// <summary>How many error replies were written since the count was last set to 0; muted ones are counted too.</summary>
     public int ErrorCount { get; set; }
 
-    /// <summary>The first word of the last error reply, such as <c>WRONGTYPE</c>. As in Redis, it is <c>ERR</c> if the error has only one word or that word is longer than 30 bytes. Empty before the first error.</summary>
+    /// <summary>
+    /// The first word of the last error reply, such as <c>WRONGTYPE</c>. As in Redis, it is <c>ERR</c> if the error has only one word or that word is longer
+    /// than 30 bytes. Empty before the first error.
+    /// </summary>
     public ReadOnlySpan<byte> LastErrorCode => _lastErrorCode.AsSpan(0, _lastErrorCodeLength);
 
     /// <summary>Writes the reply <c>+OK</c>.</summary>
@@ -184,7 +187,8 @@ public sealed class ReplyWriter(OutputBuffer output)
     public void EndArray(in UnfinishedAggregateReply open, long count) => End(open, (byte)'*', count);
 
     /// <summary>Completes <paramref name="open"/> as a map of <paramref name="count"/> pairs.</summary>
-    public void EndMap(in UnfinishedAggregateReply open, long count) => End(open, RespVersion == 2 ? (byte)'*' : (byte)'%', RespVersion == 2 ? count * 2 : count);
+    public void EndMap(in UnfinishedAggregateReply open, long count) =>
+        End(open, RespVersion == 2 ? (byte)'*' : (byte)'%', RespVersion == 2 ? count * 2 : count);
 
     /// <summary>Completes <paramref name="open"/> as a set of <paramref name="count"/> items.</summary>
     public void EndSet(in UnfinishedAggregateReply open, long count) => End(open, RespVersion == 2 ? (byte)'*' : (byte)'~', count);

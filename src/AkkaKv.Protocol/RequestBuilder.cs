@@ -1,6 +1,9 @@
 namespace AkkaKv.Protocol;
 
-/// <summary>Builds a request from single arguments, for internal callers such as scripts. The memory is reused, so the result of <see cref="Build"/> is valid only until the next request is begun.</summary>
+/// <summary>
+/// Builds a request from single arguments, for internal callers such as scripts. The memory is reused, so the result of <see cref="Build"/> is valid only until
+/// the next request is begun.
+/// </summary>
 public sealed class RequestBuilder
 {
     /// <summary>The size in bytes of the largest request buffer that is kept for reuse.</summary>

@@ -10,7 +10,10 @@ namespace AkkaKv.Replication;
 ///          └──Waits, Decided(full)── new ────────Decided(continue)───────────┘        any state may close
 /// </code>
 /// </summary>
-/// <remarks>After a snapshot that ends with a delimiter instead of having a known length, the replication stream starts only when the replica has confirmed the snapshot, because some replicas find the delimiter only if nothing follows it. `now` is monotonic milliseconds.</remarks>
+/// <remarks>
+/// After a snapshot that ends with a delimiter instead of having a known length, the replication stream starts only when the replica has confirmed the
+/// snapshot, because some replicas find the delimiter only if nothing follows it. `now` is monotonic milliseconds.
+/// </remarks>
 public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, ReplicaSettings settings)
 {
     private static readonly ReadOnlyMemory<byte> NewLine = "\n"u8.ToArray();

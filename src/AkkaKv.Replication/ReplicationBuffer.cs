@@ -13,7 +13,10 @@ namespace AkkaKv.Replication;
 /// </remarks>
 public sealed class ReplicationBuffer
 {
-    /// <summary>Bytes per block of the replication buffer: small enough that the backlog is trimmed to within a few percent of its size, large enough that a send usually needs only one block.</summary>
+    /// <summary>
+    /// Bytes per block of the replication buffer: small enough that the backlog is trimmed to within a few percent of its size, large enough that a send
+    /// usually needs only one block.
+    /// </summary>
     public const int BlockSize = NativeBlock.Size;
 
     /// <summary>Redis's default for repl-backlog-size.</summary>
@@ -102,7 +105,10 @@ public sealed class ReplicationBuffer
         _freeCount = 0;
     }
 
-    /// <summary>Adds bytes to the replication stream; they are visible to readers when the call returns. While no backlog is kept, the bytes are dropped and the offset does not advance.</summary>
+    /// <summary>
+    /// Adds bytes to the replication stream; they are visible to readers when the call returns. While no backlog is kept, the bytes are dropped and the offset
+    /// does not advance.
+    /// </summary>
     public void Append(ReadOnlySpan<byte> bytes)
     {
         if (_tail is null)

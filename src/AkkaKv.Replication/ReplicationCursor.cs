@@ -12,7 +12,9 @@ public sealed class ReplicationCursor
     private long _heldStart;
     private bool _isReleased;
 
-    /// <summary>The newest block at the time the cursor was cut off (for example for lagging too far). Later blocks are reused without regard to this reader.</summary>
+    /// <summary>
+    /// The newest block at the time the cursor was cut off (for example for lagging too far). Later blocks are reused without regard to this reader.
+    /// </summary>
     private ReplicationBlock? _lastBlock;
 
     internal ReplicationCursor(ReplicationBlock block, long offset, long lagMax)

@@ -1,6 +1,9 @@
 namespace AkkaKv.Replication;
 
-/// <summary>Finds the end of an RDB in the bytes received from a master: after a given length, or at a forty-character delimiter. Bytes that may be the beginning of the delimiter are held back until it is clear that they are not.</summary>
+/// <summary>
+/// Finds the end of an RDB in the bytes received from a master: after a given length, or at a forty-character delimiter. Bytes that may be the beginning of the
+/// delimiter are held back until it is clear that they are not.
+/// </summary>
 public sealed class SnapshotEndDetector
 {
     /// <summary>The length of the delimiter that ends a streamed RDB, in characters.</summary>

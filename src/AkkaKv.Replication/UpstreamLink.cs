@@ -124,7 +124,11 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
     }
 
-    /// <summary>Consumes bytes from the master and returns how many were consumed. If none were consumed while <see cref="UpstreamState.Streaming"/>, the bytes are commands for the caller to execute. If only some were, the caller performs the effects and passes the rest again; in <see cref="UpstreamState.Loading"/> only after reporting the result of the load.</summary>
+    /// <summary>
+    /// Consumes bytes from the master and returns how many were consumed. If none were consumed while <see cref="UpstreamState.Streaming"/>, the bytes are
+    /// commands for the caller to execute. If only some were, the caller performs the effects and passes the rest again; in <see cref="UpstreamState.Loading"/>
+    /// only after reporting the result of the load.
+    /// </summary>
     public int Receive(long now, ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox)
     {
         if (!IsConnected)

@@ -6,7 +6,9 @@ public sealed record RouterLimits
     /// <summary>How long a request waits for a master before it gets an error.</summary>
     public long ParkTimeoutMs { get; init; } = 5_000;
 
-    /// <summary>Once a client has this many bytes of unanswered requests, the router stops reading from it, provided that the client reads its replies.</summary>
+    /// <summary>
+    /// Once a client has this many bytes of unanswered requests, the router stops reading from it, provided that the client reads its replies.
+    /// </summary>
     public long ParkBytesMax { get; init; } = 1024 * 1024;
 
     /// <summary>The most bytes that the router holds for one client before it disconnects that client.</summary>

@@ -6,7 +6,11 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Routing;
 
-/// <summary>One event loop of the router. It serves some of the clients, with its own connections to all masters. A router has one loop per socket thread. A loop is used by one thread at a time, and every use starts with <see cref="Begin"/>. Event handlers only record work; <see cref="Flush"/> then forwards and answers, so one system call serves many clients.</summary>
+/// <summary>
+/// One event loop of the router. It serves some of the clients, with its own connections to all masters. A router has one loop per socket thread. A loop is
+/// used by one thread at a time, and every use starts with <see cref="Begin"/>. Event handlers only record work; <see cref="Flush"/> then forwards and answers,
+/// so one system call serves many clients.
+/// </summary>
 public sealed class RouterLoop
 {
     /// <summary>The period of <see cref="Tick"/>.</summary>

@@ -109,7 +109,9 @@ public sealed record SentinelTimings
     /// <summary>How long a sentinel that lost its state withholds votes, unless it hears from every voter sooner.</summary>
     public long LostMemoryGraceMs { get; init; } = 10_000;
 
-    /// <summary>How many epochs a sentinel that lost its state skips if it has not heard from every voter. It may have voted in epochs that only the silent voters know.</summary>
+    /// <summary>
+    /// How many epochs a sentinel that lost its state skips if it has not heard from every voter. It may have voted in epochs that only the silent voters know.
+    /// </summary>
     public long LostMemoryEpochs { get; init; } = 1_000;
 
     /// <summary>Longest run of a user's script.</summary>

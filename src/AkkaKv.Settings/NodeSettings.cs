@@ -33,7 +33,10 @@ public sealed record NodeSettings
     /// <summary>This process's own directory in <see cref="DataDir"/>, so that several processes can share one.</summary>
     public string StateDirectory => Path.Combine(DataDir, StateFolder);
 
-    /// <summary>The directory of the RDB file and the append-only file. A node without a shard has no keys, but a client can still make it save. It uses a separate directory, so that its next start does not mistake those files for another server's data.</summary>
+    /// <summary>
+    /// The directory of the RDB file and the append-only file. A node without a shard has no keys, but a client can still make it save. It uses a separate
+    /// directory, so that its next start does not mistake those files for another server's data.
+    /// </summary>
     public string DataFileDirectory => IsSpare || AwaitedCluster is not null ? Path.Combine(StateDirectory, "no-shard") : StateDirectory;
 
     /// <summary>The settings of a data node's RESP port.</summary>

@@ -58,7 +58,10 @@ public static class RebalancePlanner
     public static bool HasItsShare(SlotMap map, string shardName, int shardCount) =>
         map.RangesOf(shardName).Sum(range => range.Count) >= (1 - Tolerance) * KeySlot.Count / shardCount;
 
-    /// <summary>Plans a move from a leaving shard to the shard with the fewest slots, filling that to about the average unless all are near it. The leaving shard is not left with a small remainder, because it would keep only that if its nodes came back.</summary>
+    /// <summary>
+    /// Plans a move from a leaving shard to the shard with the fewest slots, filling that to about the average unless all are near it. The leaving shard is not
+    /// left with a small remainder, because it would keep only that if its nodes came back.
+    /// </summary>
     private static RebalanceMove PlanLeaving(SlotMap map, ShardLoad leaving, List<ShardLoad> staying)
     {
         var least = staying.MinBy(load => SlotsOf(map, load))!;

@@ -13,7 +13,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
 
     private readonly ushort[] _owners;
 
-    /// <summary>All assigned slots as ranges, in ascending order. Requests are paused during a slot move while maps are built, sent and read, so none of that may iterate over single slots.</summary>
+    /// <summary>
+    /// All assigned slots as ranges, in ascending order. Requests are paused during a slot move while maps are built, sent and read, so none of that may
+    /// iterate over single slots.
+    /// </summary>
     private readonly SlotSpan[] _spans;
 
     private bool[]? _hasSlots;
@@ -183,7 +186,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
     /// </summary>
     public SlotMap With(IEnumerable<SlotRange> slots, string shard) => Assign([.. slots], shard, isHandedOver: false);
 
-    /// <summary>Whether this slot map can be <paramref name="earlier"/> or a successor of it. That requires the same assignment in both maps for every slot that, according to this map, has not been reassigned since that version.</summary>
+    /// <summary>
+    /// Whether this slot map can be <paramref name="earlier"/> or a successor of it. That requires the same assignment in both maps for every slot that,
+    /// according to this map, has not been reassigned since that version.
+    /// </summary>
     public bool Follows(SlotMap earlier) => Version <= earlier.Version ? Equals(earlier) : Array.TrueForAll(_spans, span =>
         span.Since > earlier.Version
         || (earlier.SpanOf(span.Range.First) is var before && before.Since == span.Since && before.Range.Last >= span.Range.Last

@@ -26,7 +26,8 @@ public sealed class SlotServingPolicy(string shardName, long leaseMaxMs)
             return;
         }
 
-        // Slots assigned in map version 1 had no previous owner. A restarted node does not know which slots it had, so it delays serving all slots that were assigned later.
+        // Slots assigned in map version 1 had no previous owner. A restarted node does not know which slots it had, so it delays serving all slots that were
+        // assigned later.
         if (map.Version > 1)
         {
             _known.Enqueue((Math.Max(1, Map?.Version ?? 0), now + leaseMaxMs));

@@ -106,7 +106,8 @@ internal static class QuickEngineBenchmark
         }
 
         Array.Sort(nanoseconds);
-        // Tolerate a small fraction of a byte per operation: that is the runtime's own occasional allocation, counted in 8 KB chunks. A real allocation takes at least 24 bytes.
+        // Tolerate a small fraction of a byte per operation: that is the runtime's own occasional allocation, counted in 8 KB chunks. A real allocation takes
+        // at least 24 bytes.
         var clean = bytes < Operations / 10;
         Console.WriteLine($"| {name} | {nanoseconds[Rounds / 2]:F0} | {bytes / (double)Operations:F3}{(clean ? "" : " **must be 0**")} |");
         return clean;

@@ -7,8 +7,14 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Actors.Cluster;
 
-/// <summary><c>/user/downing</c>: passes the cluster membership to the <see cref="DowningPolicy"/>. On Akka's leader node (each side of a partition has one), it marks as down the members that the policy selects.</summary>
-/// <remarks>If a node receives gossip from a member that is marked unreachable, that member is alive and some link to it works. Akka does not always pass this proof of life to a leader without its own link to the member, so every node that has the proof reports it to the leaders.</remarks>
+/// <summary>
+/// <c>/user/downing</c>: passes the cluster membership to the <see cref="DowningPolicy"/>. On Akka's leader node (each side of a partition has one), it marks
+/// as down the members that the policy selects.
+/// </summary>
+/// <remarks>
+/// If a node receives gossip from a member that is marked unreachable, that member is alive and some link to it works. Akka does not always pass this proof of
+/// life to a leader without its own link to the member, so every node that has the proof reports it to the leaders.
+/// </remarks>
 internal sealed class DowningActor : HandlerActor
 {
     private const long CheckIntervalMs = 500;

@@ -40,7 +40,9 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     private const string MapRecalledManifest = "slot-map-recalled/1";
     private const string SettingsManifest = "settings-told/1";
 
-    /// <summary>Maximum length in bytes of a sentinel's status report (its view of the cluster). A sentinel with a hundred masters needs a twentieth of this.</summary>
+    /// <summary>
+    /// Maximum length in bytes of a sentinel's status report (its view of the cluster). A sentinel with a hundred masters needs a twentieth of this.
+    /// </summary>
     private const int ViewLengthMax = 4 * 1024 * 1024;
 
     /// <summary>The maximum number of roles in a node's announcement.</summary>

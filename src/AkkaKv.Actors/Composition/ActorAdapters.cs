@@ -4,7 +4,9 @@ using AkkaKv.Node;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>Adapts Akka's actors, logs and actor systems to the interfaces used by the cores (the classes that hold a node's logic and do not depend on Akka).</summary>
+/// <summary>
+/// Adapts Akka's actors, logs and actor systems to the interfaces used by the cores (the classes that hold a node's logic and do not depend on Akka).
+/// </summary>
 internal static class ActorAdapters
 {
     /// <summary>The clock, disk and network of an actor system: the machine given to <see cref="RunOn"/>, or else the real machine.</summary>

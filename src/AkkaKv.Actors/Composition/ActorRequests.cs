@@ -5,7 +5,9 @@ using AkkaKv.Node.Gateway;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>Sends requests from the node's start-up and shutdown code to the actors of one actor system, and delivers the answers on that code's serial queue.</summary>
+/// <summary>
+/// Sends requests from the node's start-up and shutdown code to the actors of one actor system, and delivers the answers on that code's serial queue.
+/// </summary>
 internal sealed class ActorRequests(ActorSystem system, SerialQueue queue)
 {
     /// <summary>Opening a port is fast, but waiting for a processor can take long when many nodes start at once.</summary>

@@ -3,7 +3,9 @@ using AkkaKv.Node;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>Schedules work to run inside an actor by sending the actor messages. The actor must pass each <see cref="ScheduledActorWork"/> to <see cref="Run"/>.</summary>
+/// <summary>
+/// Schedules work to run inside an actor by sending the actor messages. The actor must pass each <see cref="ScheduledActorWork"/> to <see cref="Run"/>.
+/// </summary>
 internal sealed class ActorWorkScheduler(IActorRef self, ITimerScheduler timers) : IActorWorkScheduler
 {
     /// <inheritdoc/>
@@ -19,7 +21,10 @@ internal sealed class ActorWorkScheduler(IActorRef self, ITimerScheduler timers)
     /// <inheritdoc/>
     public void CancelTimer(string name) => timers.Cancel(name);
 
-    /// <summary>Runs scheduled work, unless it was scheduled before the actor restarted: the mailbox survives a restart, but the objects of the old actor instance must not act any more.</summary>
+    /// <summary>
+    /// Runs scheduled work, unless it was scheduled before the actor restarted: the mailbox survives a restart, but the objects of the old actor instance must
+    /// not act any more.
+    /// </summary>
     public void Run(ScheduledActorWork work)
     {
         if (work.Owner == this)

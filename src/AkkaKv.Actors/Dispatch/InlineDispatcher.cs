@@ -32,7 +32,10 @@ public sealed class InlineDispatcher : MessageDispatcher
         _neverWaits = configurator.Config.GetBoolean("never-waits");
     }
 
-    /// <summary>Prevents actors from running inline on the calling thread: the messages it sends are handled on the thread pool. For threads that must stay responsive, such as the scheduler's, because a thread that runs an actor inline may also have to run a slow batch from another thread.</summary>
+    /// <summary>
+    /// Prevents actors from running inline on the calling thread: the messages it sends are handled on the thread pool. For threads that must stay responsive,
+    /// such as the scheduler's, because a thread that runs an actor inline may also have to run a slow batch from another thread.
+    /// </summary>
     public static void ExcludeThisThread() => InlineActorPolicy.Forbid();
 
     /// <inheritdoc/>

@@ -7,12 +7,19 @@ using AkkaKv.Actors.Remoting;
 
 namespace AkkaKv.Actors.Dispatch;
 
-/// <summary>The actor system's scheduler: one thread that sleeps until the next timer is due. Akka's own scheduler wakes at every tick, which dominates the CPU use of an idle node. Timers whose interval is a multiple of 50 ms are aligned to fire together: each remoting connection has its own timers, and a wake-up costs far more than the work done in it.</summary>
+/// <summary>
+/// The actor system's scheduler: one thread that sleeps until the next timer is due. Akka's own scheduler wakes at every tick, which dominates the CPU use of
+/// an idle node. Timers whose interval is a multiple of 50 ms are aligned to fire together: each remoting connection has its own timers, and a wake-up costs
+/// far more than the work done in it.
+/// </summary>
 public sealed class SleepingScheduler : SchedulerBase, IDisposable
 {
     private static readonly long Beat = TimeSpan.FromMilliseconds(50).Ticks;
 
-    /// <summary>Timers count whole milliseconds, so they fall due up to this long after a multiple of 50 ms. The scheduler delays its aligned wake-ups by the same time, so that all timers fire in one wake-up.</summary>
+    /// <summary>
+    /// Timers count whole milliseconds, so they fall due up to this long after a multiple of 50 ms. The scheduler delays its aligned wake-ups by the same time,
+    /// so that all timers fire in one wake-up.
+    /// </summary>
     private static readonly long Lag = TimeSpan.FromMilliseconds(1.25).Ticks;
 
     /// <summary>A timer for which <see cref="IsIdle"/> is true still fires once per this interval.</summary>
@@ -114,7 +121,10 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
         }
     }
 
-    /// <summary>Rounds a due time up to the next aligned wake-up time. Processes on one machine share the clock and therefore these times, so a node's timers fire when the sentinels' PINGs wake it anyway.</summary>
+    /// <summary>
+    /// Rounds a due time up to the next aligned wake-up time. Processes on one machine share the clock and therefore these times, so a node's timers fire when
+    /// the sentinels' PINGs wake it anyway.
+    /// </summary>
     private static long OnBeat(long dueTicks, long beat) => (((dueTicks - Lag + beat - 1) / beat) * beat) + Lag;
 
     /// <summary>

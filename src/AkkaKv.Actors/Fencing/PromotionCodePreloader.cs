@@ -25,7 +25,8 @@ internal static class PromotionCodePreloader
         typeof(ReplicationController), typeof(ReplicationRole), typeof(FollowedMaster), typeof(ReplicationHistory),
         typeof(LeaseKeeper), typeof(WriteLease), typeof(LeaseMessageSerializer), typeof(WriteFence), typeof(MasterWriteGuard),
         typeof(ShardQuorum), typeof(QuorumLeadership), typeof(QuorumMemberHello), typeof(MemberDiagnostics), typeof(MemberStateJournal),
-        typeof(ReplicaRequests), typeof(ReplicaHandshake), typeof(AttachedReplicas), typeof(AttachedReplica), typeof(ReplicationStreamSender), typeof(ReplicaSession),
+        typeof(ReplicaRequests), typeof(ReplicaHandshake), typeof(AttachedReplicas), typeof(AttachedReplica), typeof(ReplicationStreamSender),
+        typeof(ReplicaSession),
         typeof(ReplicaRoster),
         typeof(OutgoingReplicationStream), typeof(ClientConnection), typeof(HeldReplies), typeof(RequestBatchGroup),
     ];
@@ -36,7 +37,8 @@ internal static class PromotionCodePreloader
         "Handlers.Transactions.TransactionCommands", "Handlers.Server.ReplicationCommands", "Handlers.Connection.ClientKillCommand",
         "Handlers.Connection.ClientFilter",
         "Handlers.Connection.RoutedClientCommand", "Handlers.Connection.TrustedRouterCommands", "Sessions.RouterReconnectHistory", "Sessions.Transaction",
-        "Execution.CommandRunner", "Execution.Propagation", "Execution.BlockedSessions", "Execution.ShardSettings", "Scripts.ReplicatedScripts", "Host.HostEvents",
+        "Execution.CommandRunner", "Execution.Propagation", "Execution.BlockedSessions", "Execution.ShardSettings", "Scripts.ReplicatedScripts",
+        "Host.HostEvents",
     ];
 
     /// <summary>Preloads the code that a new master runs first. Returns whether all listed types were found.</summary>

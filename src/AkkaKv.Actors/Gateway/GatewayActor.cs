@@ -28,7 +28,8 @@ public sealed class GatewayActor : HandlerActor
     {
         var machine = Context.GetMachine();
         var mailbox = keyspace.AsMailbox();
-        var clients = new ClientContext(mailbox, Self.AsMailbox(), traffic, desk, machine.Clock, machine.Workers, new RequestBatchGroup(machine.Network, mailbox));
+        var clients = new ClientContext(
+            mailbox, Self.AsMailbox(), traffic, desk, machine.Clock, machine.Workers, new RequestBatchGroup(machine.Network, mailbox));
         _ports = new ClientPorts(settings, inForce, tls, machine.Network, clients, Context.GetActorLog().AsLog());
         Receive<OpenPortsRequest>(_ => OnListen());
         Receive<DataLoaded>(_ => OnDataLoaded());

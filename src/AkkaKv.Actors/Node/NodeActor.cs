@@ -258,7 +258,10 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         }
     }
 
-    /// <summary>Pub/sub messages published at this node's own master arrive by replication. A new announcement from this node makes that master stop also sending them over the cluster connection.</summary>
+    /// <summary>
+    /// Pub/sub messages published at this node's own master arrive by replication. A new announcement from this node makes that master stop also sending them
+    /// over the cluster connection.
+    /// </summary>
     private void OnPublished(MessagePublished message)
     {
         if (IsFromThisNode)

@@ -12,7 +12,10 @@ namespace AkkaKv.Actors.Remoting;
 /// </remarks>
 internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
 {
-    /// <summary>The delay before probing that Akka.Remote has delivered all earlier messages. Not a multiple of 50 ms, to which timers are aligned, so that the probe is sent between two heartbeats.</summary>
+    /// <summary>
+    /// The delay before probing that Akka.Remote has delivered all earlier messages. Not a multiple of 50 ms, to which timers are aligned, so that the probe is
+    /// sent between two heartbeats.
+    /// </summary>
     private static readonly TimeSpan ProbeDelay = TimeSpan.FromMilliseconds(230);
 
     private NodeAssociation? _connection;

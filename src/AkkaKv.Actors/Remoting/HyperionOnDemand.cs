@@ -28,7 +28,10 @@ public sealed class HyperionOnDemand : SerializerWithStringManifest
     {
     }
 
-    /// <summary>Called by the actor system with this serializer's settings section. When it replaces the <c>json</c> serializer, that section lists no allowed types, so Hyperion's own section takes precedence.</summary>
+    /// <summary>
+    /// Called by the actor system with this serializer's settings section. When it replaces the <c>json</c> serializer, that section lists no allowed types, so
+    /// Hyperion's own section takes precedence.
+    /// </summary>
     public HyperionOnDemand(ExtendedActorSystem system, Config settings)
         : base(system) => _settings = () => system.Settings.Config.GetConfig(SettingsPath)?.WithFallback(settings) ?? settings;
 
@@ -59,7 +62,10 @@ public sealed class HyperionOnDemand : SerializerWithStringManifest
         return Hyperion.FromBinary(bytes, typeof(object));
     }
 
-    /// <summary>Hyperion treats an empty list as allowing every type, and preserve-object-references or version-tolerance would change its wire format to one that the guard cannot check.</summary>
+    /// <summary>
+    /// Hyperion treats an empty list as allowing every type, and preserve-object-references or version-tolerance would change its wire format to one that the
+    /// guard cannot check.
+    /// </summary>
     private static HyperionGuard CreateGuard(Config settings) =>
         settings.GetStringList("allowed-types", []) is { Count: > 0 } names && settings.GetBoolean("disallow-unsafe-type")
         && !settings.GetBoolean("preserve-object-references", true) && !settings.GetBoolean("version-tolerance", true)

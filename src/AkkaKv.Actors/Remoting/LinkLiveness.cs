@@ -12,7 +12,10 @@ namespace AkkaKv.Actors.Remoting;
 /// <param name="patienceMs">How many milliseconds to wait for the peer's acknowledgement before the connection counts as dead.</param>
 internal sealed class LinkLiveness(long now, long patienceMs)
 {
-    /// <summary>A node that has sent nothing for this long answers incoming data with a receipt (a small acknowledgement frame). Nodes that exchange messages every second need none.</summary>
+    /// <summary>
+    /// A node that has sent nothing for this long answers incoming data with a receipt (a small acknowledgement frame). Nodes that exchange messages every
+    /// second need none.
+    /// </summary>
     private const long ReceiptAfterMs = 1_500;
 
     /// <summary>A peer that has been silent for this long must acknowledge the next data sent to it.</summary>
@@ -40,7 +43,9 @@ internal sealed class LinkLiveness(long now, long patienceMs)
         return !(now - _owedSince > patienceMs);
     }
 
-    /// <summary>Called when bytes have arrived. Returns true if an acknowledgement must be sent, which is never the case before Akka.Remote has sent its first frame.</summary>
+    /// <summary>
+    /// Called when bytes have arrived. Returns true if an acknowledgement must be sent, which is never the case before Akka.Remote has sent its first frame.
+    /// </summary>
     /// <param name="isReceipt">Whether the received bytes are only a receipt (the peer's acknowledgement of data).</param>
     /// <param name="now">The current time in monotonic milliseconds.</param>
     public bool OnReceived(bool isReceipt, long now)

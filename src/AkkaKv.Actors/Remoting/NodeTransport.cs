@@ -19,7 +19,11 @@ namespace AkkaKv.Actors.Remoting;
 /// Akka.Remote's transport between the processes of a cluster: TCP, with TLS if configured. It admits only peers that know the cluster's secret
 /// (<see cref="NodeHandshake"/>), which Akka.NET's own transport cannot check.
 /// </summary>
-/// <remarks>Akka creates the transport from the section <c>akka.remote.dot-netty.tcp</c>, with the usual setting names: hostname, port, public-hostname, public-port, enable-ssl, maximum-frame-size, connection-timeout. The secret is checked only when a connection opens. Open connections stay open when the secret file is rotated: all of them used the old secret, and closing them all would lose votes and lease renewals.</remarks>
+/// <remarks>
+/// Akka creates the transport from the section <c>akka.remote.dot-netty.tcp</c>, with the usual setting names: hostname, port, public-hostname, public-port,
+/// enable-ssl, maximum-frame-size, connection-timeout. The secret is checked only when a connection opens. Open connections stay open when the secret file is
+/// rotated: all of them used the old secret, and closing them all would lose votes and lease renewals.
+/// </remarks>
 public sealed class NodeTransport : Transport
 {
     private const int ListenBacklog = 512;
@@ -144,7 +148,10 @@ public sealed class NodeTransport : Transport
         _ => e.GetBaseException().Message,
     };
 
-    /// <summary>A handshake can prove knowledge of only one secret, also in earlier releases, so trying the previous secret needs a second connection. Akka sees one attempt, and does not temporarily block (gate) the address.</summary>
+    /// <summary>
+    /// A handshake can prove knowledge of only one secret, also in earlier releases, so trying the previous secret needs a second connection. Akka sees one
+    /// attempt, and does not temporarily block (gate) the address.
+    /// </summary>
     private async Task<Stream> CallWithEitherSecretAsync(Address remote, CancellationToken cancellation)
     {
         var secrets = _secret.Value.Accepted;
@@ -160,7 +167,8 @@ public sealed class NodeTransport : Transport
 
     private async Task<Stream> CallAsync(Address remote, string secret, CancellationToken cancellation)
     {
-        Stream stream = new NetworkStream(await TcpConnector.ConnectAsync(remote.Host, remote.Port!.Value, cancellation).ConfigureAwait(false), ownsSocket: true);
+        Stream stream = new NetworkStream(
+            await TcpConnector.ConnectAsync(remote.Host, remote.Port!.Value, cancellation).ConfigureAwait(false), ownsSocket: true);
         try
         {
             if (_tls is not null)

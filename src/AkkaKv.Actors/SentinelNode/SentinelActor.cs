@@ -108,7 +108,10 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         return Akka.Actor.Props.Create(() => new SentinelActor(settings, tls, traffic, shutdown)).WithDispatcher(ActorSystemConfiguration.SentinelDispatcher);
     }
 
-    /// <summary>A failed monitor is replaced by one built from the sentinel's saved state, because an Akka restart would reuse the state that the monitor was first created with.</summary>
+    /// <summary>
+    /// A failed monitor is replaced by one built from the sentinel's saved state, because an Akka restart would reuse the state that the monitor was first
+    /// created with.
+    /// </summary>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(problem =>
     {
         _log.Error(problem, "The monitor of a master failed and is replaced");

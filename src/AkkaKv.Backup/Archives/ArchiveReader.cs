@@ -122,7 +122,9 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         }
     }
 
-    /// <summary>Reads a part of one log segment into a pooled array. If the continuous backup has replaced the segment, the new segment has the same bytes and more.</summary>
+    /// <summary>
+    /// Reads a part of one log segment into a pooled array. If the continuous backup has replaced the segment, the new segment has the same bytes and more.
+    /// </summary>
     public Task<ArraySegment<byte>> ReadSegmentAsync(string chainId, long fromOffset, long toOffset, CancellationToken stop) =>
         ReadChainAsync(chainId, stop, async chain =>
     {
@@ -135,7 +137,10 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         return (await files.ReadAsync(folder, segment.File, stop)).Slice((int)(fromOffset - segment.Offset), (int)(toOffset - fromOffset));
     });
 
-    /// <summary>Whether a damaged backup may contain a restore point closer to the requested time. For a single backup without a manifest only the start time is known. A continuous backup's fallback manifest lists all restore points up to the newest one in it.</summary>
+    /// <summary>
+    /// Whether a damaged backup may contain a restore point closer to the requested time. For a single backup without a manifest only the start time is known.
+    /// A continuous backup's fallback manifest lists all restore points up to the newest one in it.
+    /// </summary>
     private static bool MayHideBetterPoint(BackupFolder backup, long timeMs, RestorePoint? before) =>
         backup.Damage is not null && (ArchiveNames.StartOf(backup.Name) is { } startMs
             ? before is null || (startMs <= timeMs && before.TimeMs <= startMs)

@@ -168,7 +168,9 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         await _committer.WaitForCleaningAsync(_options.IsContinuous ? CleaningPatienceMs : SingleBackupCleanup.AbandonedAfterMs, stop);
     }
 
-    /// <summary>Stops writing, and tries briefly to delete discarded snapshots and a single backup that has no restore point. It does not flush, and never fails.</summary>
+    /// <summary>
+    /// Stops writing, and tries briefly to delete discarded snapshots and a single backup that has no restore point. It does not flush, and never fails.
+    /// </summary>
     public async Task CloseAsync()
     {
         Dispose();

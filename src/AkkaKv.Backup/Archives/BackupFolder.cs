@@ -15,7 +15,10 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
 
     public bool IsContinuous => name == ArchiveNames.Follower;
 
-    /// <summary>The newest manifest; empty if there is none. If <see cref="Damage"/> is set, this is the fallback copy of the manifest, provided that the copy is readable.</summary>
+    /// <summary>
+    /// The newest manifest; empty if there is none. If <see cref="Damage"/> is set, this is the fallback copy of the manifest, provided that the copy is
+    /// readable.
+    /// </summary>
     public Manifest Manifest { get; set; } = Manifest.Empty;
 
     /// <summary>Why the newest manifest cannot be read.</summary>

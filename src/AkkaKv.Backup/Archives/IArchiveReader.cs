@@ -1,6 +1,9 @@
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>Reads an archive. A damaged or missing file throws <see cref="BackupFailureKind.Damaged"/> with the file's name, at the latest after the file's last byte. Each returned buffer is valid until the next one is requested.</summary>
+/// <summary>
+/// Reads an archive. A damaged or missing file throws <see cref="BackupFailureKind.Damaged"/> with the file's name, at the latest after the file's last byte.
+/// Each returned buffer is valid until the next one is requested.
+/// </summary>
 internal interface IArchiveReader
 {
     /// <summary>Finds the last restore point at or before a time, and the first one at or after that time.</summary>

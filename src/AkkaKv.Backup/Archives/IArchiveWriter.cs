@@ -1,6 +1,8 @@
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>Receives the backup data that is read from a cluster. It stores logs and restore points in the background, and keeps trying while the store is unreachable.</summary>
+/// <summary>
+/// Receives the backup data that is read from a cluster. It stores logs and restore points in the background, and keeps trying while the store is unreachable.
+/// </summary>
 internal interface IArchiveWriter
 {
     /// <summary>The backup chains (a snapshot and its log) that the previous run of the same kind has left, and that this run may continue.</summary>
@@ -18,7 +20,9 @@ internal interface IArchiveWriter
     /// <summary>Sets <see cref="BackupChain.Replaces"/>. Call it before adding the first restore point that refers to the chain.</summary>
     void MarkReplacement(string chainId, string formerChainId);
 
-    /// <summary>Adds a restore point whose base snapshots are complete and whose logs were appended. The point becomes visible once all its data is stored.</summary>
+    /// <summary>
+    /// Adds a restore point whose base snapshots are complete and whose logs were appended. The point becomes visible once all its data is stored.
+    /// </summary>
     void AddPoint(RestorePoint point);
 
     /// <summary>Ends a chain: no later restore point will refer to it.</summary>

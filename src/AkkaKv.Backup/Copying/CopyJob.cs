@@ -3,7 +3,10 @@ using AkkaKv.Backup.Targets;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>Copies a live cluster: a recorder continuously backs the source up into a <see cref="CopyStagingArchive"/>, and a <see cref="CopySession"/> replays that archive's restore points into the target.</summary>
+/// <summary>
+/// Copies a live cluster: a recorder continuously backs the source up into a <see cref="CopyStagingArchive"/>, and a <see cref="CopySession"/> replays that
+/// archive's restore points into the target.
+/// </summary>
 internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, ServerConnectionOptions to, CopyOptions options, JobProgress progress)
 {
     /// <summary>How long a stop waits for the current step. Docker kills a process ten seconds after its signal.</summary>
@@ -22,7 +25,9 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
     public static Task PromoteAsync(JobEventLoop loop, ServerConnectionOptions to, CancellationToken stop) =>
         PromoteAsync(loop, to, acceptsIncomplete: false, stop);
 
-    /// <summary>Promotes a copy's target to normal use after the source is lost. A copy that still runs ends with <see cref="BackupFailureKind.InUse"/>.</summary>
+    /// <summary>
+    /// Promotes a copy's target to normal use after the source is lost. A copy that still runs ends with <see cref="BackupFailureKind.InUse"/>.
+    /// </summary>
     public static async Task PromoteAsync(JobEventLoop loop, ServerConnectionOptions to, bool acceptsIncomplete, CancellationToken stop)
     {
         using var target = await ClusterTarget.OpenAsync(

@@ -6,7 +6,8 @@ namespace AkkaKv.Backup.Copying;
 
 /// <summary>Applies the restore points of a copy's local archive to the target, until a cutover succeeds.</summary>
 internal sealed class CopySession(
-    JobEventLoop loop, CopyClusterReader source, CopyClusterReader target, CopyStagingArchive work, StandbyTarget standby, CopyOptions options, JobProgress progress)
+    JobEventLoop loop, CopyClusterReader source, CopyClusterReader target, CopyStagingArchive work, StandbyTarget standby, CopyOptions options,
+    JobProgress progress)
 {
     private const long WatchIntervalMs = 1_000;
     private const long CaughtUpLagMs = 2_000;

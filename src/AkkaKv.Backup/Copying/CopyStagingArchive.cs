@@ -5,7 +5,9 @@ using AkkaKv.Backup.Stores;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>The local archive between a copy's source and target, and the recorder that fills it. It is not fsynced: if it is damaged, the source is read again.</summary>
+/// <summary>
+/// The local archive between a copy's source and target, and the recorder that fills it. It is not fsynced: if it is damaged, the source is read again.
+/// </summary>
 internal sealed class CopyStagingArchive : IAsyncDisposable
 {
     private const long RebaseMinBytes = 1L << 30;
@@ -30,7 +32,9 @@ internal sealed class CopyStagingArchive : IAsyncDisposable
     /// <summary>The recorder's progress with the first snapshots.</summary>
     public JobProgress Progress { get; } = new();
 
-    /// <summary>Returns the name under which the target's marker keys refer to a restore point. No restore point of another archive has the same name.</summary>
+    /// <summary>
+    /// Returns the name under which the target's marker keys refer to a restore point. No restore point of another archive has the same name.
+    /// </summary>
     public static string NameOf(RestorePoint point) => $"{point.TimeMs}-{SequenceHash.Of(Encoding.UTF8.GetBytes(string.Join(' ', point.Shards))).Value:x16}";
 
     public static async Task<CopyStagingArchive> OpenAsync(JobEventLoop loop, WorkDirectory directory, CancellationToken stop)

@@ -5,7 +5,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>Keeps a source that has lost its data from emptying the target, which may hold the last copy. Redis has no cluster id, and every restart begins a new replication history, so a loss is detected by the number of keys. That number need not be zero, because clients write again at once.</summary>
+/// <summary>
+/// Keeps a source that has lost its data from emptying the target, which may hold the last copy. Redis has no cluster id, and every restart begins a new
+/// replication history, so a loss is detected by the number of keys. That number need not be zero, because clients write again at once.
+/// </summary>
 internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive, StandbyTarget standby, CopyClusterReader source, CopyClusterReader target)
 {
     private const int ShrinkFactorMax = 10;
@@ -42,11 +45,16 @@ internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive
         }
     }
 
-    /// <summary>A snapshot lacks the keys of slots that have moved to its shard since it was taken, so in a sharded cluster the keys are counted on the live source.</summary>
+    /// <summary>
+    /// A snapshot lacks the keys of slots that have moved to its shard since it was taken, so in a sharded cluster the keys are counted on the live source.
+    /// </summary>
     private async Task<bool> HasImportedAsync(SlotSet slots, long heldKeys, CancellationToken stop) =>
         (await source.Finder.FindAsync(stop)).IsSharded && (await source.DigestAsync(expiredAtMs: 0, stop)).KeysIn(slots) * ShrinkFactorMax >= heldKeys;
 
-    /// <summary>Finds the restore point's shards whose replication history does not continue the target's data, each with the affected slots. Slots that have only moved between shards are left out.</summary>
+    /// <summary>
+    /// Finds the restore point's shards whose replication history does not continue the target's data, each with the affected slots. Slots that have only moved
+    /// between shards are left out.
+    /// </summary>
     private async Task<List<ShardPosition>> FindNewHistoriesAsync(RestorePoint point, CancellationToken stop)
     {
         if (standby.Applied is not { } applied)

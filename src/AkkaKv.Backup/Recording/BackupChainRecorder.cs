@@ -3,7 +3,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>Records a shard's snapshot and log across broken connections and failovers, and takes a new snapshot when the master cannot continue the log.</summary>
+/// <summary>
+/// Records a shard's snapshot and log across broken connections and failovers, and takes a new snapshot when the master cannot continue the log.
+/// </summary>
 internal sealed class BackupChainRecorder(BackupRecorderContext run, string shard, CancellationToken stop) : IDisposable
 {
     private const long RetryMinMs = 100;
@@ -31,7 +33,9 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
 
     public bool Awaits(Checkpoint checkpoint) => _session?.Awaits(checkpoint) == true;
 
-    /// <summary>Passes a checkpoint to the replication link. Opens a link if there is none, because the checkpoint proves that its server is a working master.</summary>
+    /// <summary>
+    /// Passes a checkpoint to the replication link. Opens a link if there is none, because the checkpoint proves that its server is a working master.
+    /// </summary>
     public void Commit(Checkpoint checkpoint)
     {
         if (_session is not null)

@@ -25,7 +25,9 @@ internal sealed class BackupRecorderContext(
     /// <summary>Wakes the recorder when a checkpoint request or a log has made progress, or a task has ended.</summary>
     public EventLoopSignal Changed { get; } = new(loop);
 
-    /// <summary>The latest pause in which the masters hold back their replies. Clients wait during it, so slow work on the event loop must wait until it ends.</summary>
+    /// <summary>
+    /// The latest pause in which the masters hold back their replies. Clients wait during it, so slow work on the event loop must wait until it ends.
+    /// </summary>
     public CheckpointBarrier? Hold { get; set; }
 
     public RestorePoint? LastPoint { get; set; }

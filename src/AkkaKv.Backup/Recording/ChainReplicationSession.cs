@@ -4,7 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>One connection of a <see cref="BackupChainRecorder"/>: sends PSYNC, stores a snapshot if the master sends one, and reads the replication stream until the link breaks.</summary>
+/// <summary>
+/// One connection of a <see cref="BackupChainRecorder"/>: sends PSYNC, stores a snapshot if the master sends one, and reads the replication stream until the
+/// link breaks.
+/// </summary>
 internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupChainRecorder feed, HostPort master, CancellationToken stop) : IDisposable
 {
     private const long StreamStallMaxMs = 10_000;
@@ -102,7 +105,10 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
         _dropped.Dispose();
     }
 
-    /// <summary>Whether to retry after a failure. The archive writer throws only after its own retries. A continuous backup then repeats a failed snapshot, but a failed append to the log is final.</summary>
+    /// <summary>
+    /// Whether to retry after a failure. The archive writer throws only after its own retries. A continuous backup then repeats a failed snapshot, but a failed
+    /// append to the log is final.
+    /// </summary>
     private bool MayRetry(BackupException failure) =>
         _stream is null ? run.MayRetry(failure) : failure.IsTransient && _streamingSince is null && (run.IsContinuous || _storingSince is null);
 
@@ -211,7 +217,9 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
         }
     }
 
-    /// <summary>Ends the backup chain after unreadable bytes in the replication stream. PSYNC would resend the same bytes; only a new snapshot skips them.</summary>
+    /// <summary>
+    /// Ends the backup chain after unreadable bytes in the replication stream. PSYNC would resend the same bytes; only a new snapshot skips them.
+    /// </summary>
     private void Abandon(InvalidDataException cause)
     {
         Drop($"the stream of {master} cannot be recorded, because {cause.Message}");

@@ -3,7 +3,9 @@ namespace AkkaKv.Backup.Recording;
 /// <summary>Decides when a checkpoint round starts, whether it may become a restore point, and whether the masters hold back their replies for it.</summary>
 internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, ClusterLayoutMonitor cluster, RestorePointQueue points)
 {
-    /// <summary>Masters hold back replies for a checkpoint at intervals of this many times the length of the pause, so that clients wait for 2% of the time at most.</summary>
+    /// <summary>
+    /// Masters hold back replies for a checkpoint at intervals of this many times the length of the pause, so that clients wait for 2% of the time at most.
+    /// </summary>
     public const int HoldSpacing = 50;
 
     private const long StragglerWaitMinMs = 500;
@@ -15,7 +17,10 @@ internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, Cluste
     /// <summary>Why the last checkpoint round could not aim for a restore point, or null.</summary>
     public string? Obstacle { get; private set; }
 
-    /// <summary>When checkpoints are next requested from all masters. A silent master delays the others only briefly. Masters that are always slow get more time, because otherwise no set of checkpoints would include all of them.</summary>
+    /// <summary>
+    /// When checkpoints are next requested from all masters. A silent master delays the others only briefly. Masters that are always slow get more time,
+    /// because otherwise no set of checkpoints would include all of them.
+    /// </summary>
     public long DueAt(List<ShardRecorder> shards)
     {
         if (_last is null)

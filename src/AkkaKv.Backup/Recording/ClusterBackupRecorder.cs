@@ -4,7 +4,11 @@ using AkkaKv.Backup.Servers;
 namespace AkkaKv.Backup.Recording;
 
 /// <summary>Records a live cluster into an archive.</summary>
-/// <remarks>Each shard has a replication link for its snapshot and replication stream (<see cref="BackupChainRecorder"/>), and a connection that asks for the committed offset, called a checkpoint (<see cref="MasterCheckpointClient"/>). A <see cref="CheckpointRound"/> asks all masters at once. The streams are archived up to these checkpoints, which become a restore point if they cover all slots (<see cref="RestorePointQueue"/>).</remarks>
+/// <remarks>
+/// Each shard has a replication link for its snapshot and replication stream (<see cref="BackupChainRecorder"/>), and a connection that asks for the committed
+/// offset, called a checkpoint (<see cref="MasterCheckpointClient"/>). A <see cref="CheckpointRound"/> asks all masters at once. The streams are archived up to
+/// these checkpoints, which become a restore point if they cover all slots (<see cref="RestorePointQueue"/>).
+/// </remarks>
 internal sealed class ClusterBackupRecorder(
     JobEventLoop loop, ClusterFinder finder, ServerConnectionOptions access, IArchiveWriter writer, RecorderOptions options, JobProgress progress)
 {
@@ -96,7 +100,10 @@ internal sealed class ClusterBackupRecorder(
         due.MinBy(shard => shard.Feed.Log!.StartedAt)?.BeginRebase();
     }
 
-    /// <summary>Resumes the last run's backup chains. A run that ended while it was replacing a base snapshot has left two chains for one shard; the one that restore points refer to is continued.</summary>
+    /// <summary>
+    /// Resumes the last run's backup chains. A run that ended while it was replacing a base snapshot has left two chains for one shard; the one that restore
+    /// points refer to is continued.
+    /// </summary>
     private void Resume()
     {
         foreach (var chain in writer.Resumable.OrderByDescending(chain => chain.FirstPointMs))

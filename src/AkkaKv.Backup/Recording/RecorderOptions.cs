@@ -11,7 +11,9 @@ internal sealed record RecorderOptions
     /// <summary>A chain gets a new base snapshot when its log is larger than both this size and its current base.</summary>
     public long RebaseMinBytes { get; init; } = 64 << 20;
 
-    /// <summary>A shard also gets a new base snapshot when the current one reaches this age, so that retention can remove the old one and its log; null: never.</summary>
+    /// <summary>
+    /// A shard also gets a new base snapshot when the current one reaches this age, so that retention can remove the old one and its log; null: never.
+    /// </summary>
     public long? RebaseAfterMs { get; init; }
 
     /// <summary>The time of the archive's last restore point. New restore points get later times, even if the clock is set back.</summary>

@@ -30,7 +30,10 @@ internal sealed class ReplicationStreamScanner(long offset, int database)
     /// <summary>The database that is selected at <see cref="Offset"/>.</summary>
     public int Database { get; private set; } = database;
 
-    /// <summary>The FLUSHALL, FLUSHDB and SWAPDB commands before <see cref="Offset"/>, until the caller clears the list. Their time is on the master's clock, or 0 if it is unknown.</summary>
+    /// <summary>
+    /// The FLUSHALL, FLUSHDB and SWAPDB commands before <see cref="Offset"/>, until the caller clears the list. Their time is on the master's clock, or 0 if it
+    /// is unknown.
+    /// </summary>
     public List<DatabaseEvent> Events { get; } = [];
 
     /// <summary>Scans the replication stream from <see cref="Offset"/> on, and returns how many bytes the offset has advanced.</summary>

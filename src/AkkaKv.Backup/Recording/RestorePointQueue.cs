@@ -8,7 +8,9 @@ internal sealed class RestorePointQueue(BackupRecorderContext run, ClusterLayout
     private const string OrderTopic = "Order across shards";
     private const int LapsedHoldsMin = 3;
 
-    /// <summary>A problem is reported once failed attempts to pause all masters' replies add up to this length. The attempts are rate-limited, so this takes 20 seconds.</summary>
+    /// <summary>
+    /// A problem is reported once failed attempts to pause all masters' replies add up to this length. The attempts are rate-limited, so this takes 20 seconds.
+    /// </summary>
     private const long LapsedTotalMaxMs = 400;
 
     private readonly Queue<(CheckpointRound Round, bool HadHold)> _rounds = new();

@@ -3,7 +3,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>Takes one shard's checkpoints, and passes them to the shard's current backup chain (a snapshot and its log) and to any chain that is about to replace it.</summary>
+/// <summary>
+/// Takes one shard's checkpoints, and passes them to the shard's current backup chain (a snapshot and its log) and to any chain that is about to replace it.
+/// </summary>
 internal sealed class ShardRecorder(BackupRecorderContext run, ClusterLayoutMonitor cluster, string name, CancellationToken stop) : IDisposable
 {
     private const long RetryMs = 200;

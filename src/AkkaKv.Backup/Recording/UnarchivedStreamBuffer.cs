@@ -2,7 +2,10 @@ using AkkaKv.Backup.Archives;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>The bytes from one replication link that are not archived yet. They wait until a checkpoint with the same replication id covers them, and are dropped when the link closes.</summary>
+/// <summary>
+/// The bytes from one replication link that are not archived yet. They wait until a checkpoint with the same replication id covers them, and are dropped when
+/// the link closes.
+/// </summary>
 internal sealed class UnarchivedStreamBuffer(StreamPosition start)
 {
     public const int ReadAheadBytes = 4 << 20;
@@ -32,7 +35,9 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
 
     public bool Awaits(Checkpoint checkpoint) => _checkpoints.Contains(checkpoint);
 
-    /// <summary>Queues a checkpoint, up to which the replication stream may be archived. Ignores one with another replication id, or from before the snapshot.</summary>
+    /// <summary>
+    /// Queues a checkpoint, up to which the replication stream may be archived. Ignores one with another replication id, or from before the snapshot.
+    /// </summary>
     public void Commit(Checkpoint checkpoint)
     {
         if (checkpoint.ReplicationId == ReplicationId && checkpoint.Offset >= _scanner.Offset)
@@ -85,7 +90,10 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
         return _checkpoints.Dequeue();
     }
 
-    /// <summary>Sets the time of a flush or SWAPDB. Operators restore to the moment before such a command, so its time must be later than every restore point without it, and no later than any restore point with it.</summary>
+    /// <summary>
+    /// Sets the time of a flush or SWAPDB. Operators restore to the moment before such a command, so its time must be later than every restore point without
+    /// it, and no later than any restore point with it.
+    /// </summary>
     private static DatabaseEvent Date(DatabaseEvent found, long lastWithoutMs, Checkpoint firstWith)
     {
         var ranMs = found.TimeMs == 0 ? firstWith.TimeMs : found.TimeMs - firstWith.ClockSkewMs;

@@ -4,7 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>Searches a log for the keys from which the keys of a <see cref="KeySelection"/> are derived, as by RENAME. It keeps the key names of all such commands in memory, so it runs only when a replay lacks such a key.</summary>
+/// <summary>
+/// Searches a log for the keys from which the keys of a <see cref="KeySelection"/> are derived, as by RENAME. It keeps the key names of all such commands in
+/// memory, so it runs only when a replay lacks such a key.
+/// </summary>
 internal sealed class KeyDependencyFinder(KeySelection selection)
 {
     private readonly ReplicationCommandAssembler _buffer = new();
@@ -29,7 +32,8 @@ internal sealed class KeyDependencyFinder(KeySelection selection)
 
     private void Note(in Arguments command)
     {
-        if (CommandTable.Default.FindForCall(command) is not { OnlyKeyAt: 0 } row || !ReplicationCommandClassifier.WritesKeys(row) || ReplicationCommandClassifier.ArgumentsPerKey(row) > 0)
+        if (CommandTable.Default.FindForCall(command) is not { OnlyKeyAt: 0 } row || !ReplicationCommandClassifier.WritesKeys(row)
+            || ReplicationCommandClassifier.ArgumentsPerKey(row) > 0)
         {
             return;
         }

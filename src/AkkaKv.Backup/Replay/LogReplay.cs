@@ -101,7 +101,8 @@ internal sealed class LogReplay(SelectedKeyWriter writer, ReplayStreamState star
                 State = State with { Libraries = State.Libraries.After(row.Name, command) };
                 break;
             case "swapdb":
-                _hasUnexpectedSwap = !writer.Databases.TryPassSwap(ReplicationCommandClassifier.Number(command[1]), ReplicationCommandClassifier.Number(command[2]));
+                _hasUnexpectedSwap = !writer.Databases.TryPassSwap(
+                    ReplicationCommandClassifier.Number(command[1]), ReplicationCommandClassifier.Number(command[2]));
                 break;
             case "trimslots":
                 Trim(ReplicationCommandClassifier.Ranges(command, 3));

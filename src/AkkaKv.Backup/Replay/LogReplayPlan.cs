@@ -2,7 +2,9 @@ using AkkaKv.Backup.Archives;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>The log ranges that take a shard from one restore point to a later position. They may span several backup chains, if new snapshots were taken in between.</summary>
+/// <summary>
+/// The log ranges that take a shard from one restore point to a later position. They may span several backup chains, if new snapshots were taken in between.
+/// </summary>
 /// <param name="Start">The shard's position at the earlier restore point.</param>
 /// <param name="Steps">The non-empty log ranges to replay, in stream order.</param>
 internal sealed record LogReplayPlan(ShardPosition Start, IReadOnlyList<(string ChainId, long From, long To)> Steps)

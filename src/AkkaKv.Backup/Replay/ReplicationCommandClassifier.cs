@@ -65,7 +65,10 @@ internal static class ReplicationCommandClassifier
     public static int PayloadWithoutChecksum(CommandRow row, in Arguments command) =>
         row.Name is "restore" or "restore-asking" && command[3] is [.., 0, 0, 0, 0, 0, 0, 0, 0] ? 3 : 0;
 
-    /// <summary>The argument position of JUSTID in an XCLAIM that has it before FORCE, as only the slot migrations of Redis and Valkey write it; otherwise 0. Those servers then drop the pending id of a deleted entry, which AkkaKv does only without JUSTID.</summary>
+    /// <summary>
+    /// The argument position of JUSTID in an XCLAIM that has it before FORCE, as only the slot migrations of Redis and Valkey write it; otherwise 0. Those
+    /// servers then drop the pending id of a deleted entry, which AkkaKv does only without JUSTID.
+    /// </summary>
     public static int ForeignJustId(CommandRow row, in Arguments command) =>
         command.Count == 12 && row.Name == "xclaim" && command[10].SequenceEqual("JUSTID"u8) ? 10 : 0;
 

@@ -4,7 +4,10 @@ using AkkaKv.Commands.Search;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>Brings a target from one restore point to another. Slots whose replication history is unbroken are updated from the log; all others are cleared and rebuilt from snapshot and log.</summary>
+/// <summary>
+/// Brings a target from one restore point to another. Slots whose replication history is unbroken are updated from the log; all others are cleared and rebuilt
+/// from snapshot and log.
+/// </summary>
 internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader archive, IReplayTarget target, JobProgress progress)
 {
     /// <summary>The stream states at the positions that earlier calls have reached.</summary>

@@ -116,7 +116,8 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
 
         var databaseAt = ReplicationCommandClassifier.DatabaseArgument(row, command);
         var isAsking = row.Name == "restore-asking";
-        var (payloadAt, droppedAt) = (ReplicationCommandClassifier.PayloadWithoutChecksum(row, command), ReplicationCommandClassifier.ForeignJustId(row, command));
+        var (payloadAt,
+            droppedAt) = (ReplicationCommandClassifier.PayloadWithoutChecksum(row, command), ReplicationCommandClassifier.ForeignJustId(row, command));
         if ((databaseAt, payloadAt, droppedAt) == (0, 0, 0) && !isAsking && !selection.HasInputs)
         {
             target.Write(Use(database), command);

@@ -5,7 +5,8 @@ namespace AkkaKv.Backup.Restoring;
 
 /// <summary>A restore point of an archive as the source of a restore.</summary>
 internal sealed class ArchiveSource(
-    JobEventLoop loop, IArchiveReader archive, RestorePoint point, RestorePointReplayer replayer, bool acceptsHalfRestored, JobProgress progress) : IRestoreSource
+    JobEventLoop loop, IArchiveReader archive, RestorePoint point, RestorePointReplayer replayer, bool acceptsHalfRestored,
+    JobProgress progress) : IRestoreSource
 {
     public IReadOnlyList<string> Users => point.Users;
 

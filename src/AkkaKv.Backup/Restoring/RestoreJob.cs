@@ -25,7 +25,8 @@ internal static class RestoreJob
         while (true)
         {
             using var cluster = await OpenAsync(loop, access, options with { Description = $"{options.Description}{TimeLabel}{point.TimeMs}" }, stop);
-            var replayer = new RestorePointReplayer(loop, archive, Limit(cluster, options), progress) { Match = options.Match, KeepsOtherFunctions = !options.Replaces };
+            var replayer = new RestorePointReplayer(loop, archive, Limit(cluster, options),
+                progress) { Match = options.Match, KeepsOtherFunctions = !options.Replaces };
             var source = new ArchiveSource(loop, archive, point, replayer, acceptsHalfRestored: options.AtMs is not null, progress);
             try
             {
@@ -34,7 +35,8 @@ internal static class RestoreJob
             }
             catch (BackupException) when (source.IsHalfRestored && options.AtMs is null)
             {
-                // A continuous backup of the target has archived the interrupted run of this same restore. That run's marker key holds the restore time that it chose.
+                // A continuous backup of the target has archived the interrupted run of this same restore. That run's marker key holds the restore time that it
+                // chose.
                 if (FindInterruptedTime(await cluster.InspectAsync(stop), options) is not { } timeMs || timeMs >= point.TimeMs
                     || (await archive.FindPointsAsync(timeMs, stop)).Before is not { } chosen)
                 {
@@ -75,9 +77,13 @@ internal static class RestoreJob
                 PatienceMs = options.PatienceMs,
             }, stop);
 
-    private static IReplayTarget Limit(ClusterTarget cluster, RestoreOptions options) => options.Match is { } glob ? new KeyPatternTarget(cluster, glob) : cluster;
+    private static IReplayTarget Limit(ClusterTarget cluster, RestoreOptions options) =>
+        options.Match is { } glob ? new KeyPatternTarget(cluster, glob) : cluster;
 
-    /// <summary>The prefix of the description in the restore's marker key, which says which keys an interrupted restore was replacing. The glob is quoted in pieces, because a long quote is truncated.</summary>
+    /// <summary>
+    /// The prefix of the description in the restore's marker key, which says which keys an interrupted restore was replacing. The glob is quoted in pieces,
+    /// because a long quote is truncated.
+    /// </summary>
     private static string ScopeOf(RestoreOptions options) =>
         options.Match is { } glob ? $"keys that match {string.Concat(glob.Chunk(100).Select(piece => IncompatibleKey.Quote(piece)))} from " : "all keys from ";
 

@@ -16,7 +16,9 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
 
     public bool EndsBeforeFlush { get; private set; }
 
-    /// <summary>Chooses the restore point. It may be assembled from several recorded ones, and may refer to one backup chain twice with different slots.</summary>
+    /// <summary>
+    /// Chooses the restore point. It may be assembled from several recorded ones, and may refer to one backup chain twice with different slots.
+    /// </summary>
     public async Task<RestorePoint> ChooseAsync(CancellationToken stop)
     {
         if (atMs is not { } at)
@@ -56,7 +58,10 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
     private async Task<RestorePoint> FindNewestAsync(CancellationToken stop) => (await archive.FindPointsAsync(long.MaxValue, stop)).Before
         ?? throw new BackupException(BackupFailureKind.Damaged, "The archive has no complete backup. Check its name, and whether the backup has finished");
 
-    /// <summary>Whether a later restore point is close enough to represent the requested time. Each shard's log must end soon after that time, at the point or at a flush. A point that continues no earlier log belongs to another backup, which may have been taken after the data was lost.</summary>
+    /// <summary>
+    /// Whether a later restore point is close enough to represent the requested time. Each shard's log must end soon after that time, at the point or at a
+    /// flush. A point that continues no earlier log belongs to another backup, which may have been taken after the data was lost.
+    /// </summary>
     private async Task<bool> IsNearAsync(RestorePoint before, RestorePoint later, CancellationToken stop)
     {
         var continues = later.TimeMs == atMs;
@@ -134,7 +139,10 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         return SlotSet.None;
     }
 
-    /// <summary>Whether a shard's log ended after a flush between two restore points, as after a full resync. The later point's snapshot then includes the flush's effect, which cannot be left out.</summary>
+    /// <summary>
+    /// Whether a shard's log ended after a flush between two restore points, as after a full resync. The later point's snapshot then includes the flush's
+    /// effect, which cannot be left out.
+    /// </summary>
     private async Task<bool> HidesFlushAsync(RestorePoint earlier, RestorePoint later, CancellationToken stop)
     {
         var ended = earlier.Shards.ToList();

@@ -2,7 +2,10 @@ using AkkaKv.Network;
 
 namespace AkkaKv.Backup.Servers;
 
-/// <summary>A socket that receives only while its reader waits, so that a slow reader slows the sender down instead of buffering data. Used only on the job's event loop.</summary>
+/// <summary>
+/// A socket that receives only while its reader waits, so that a slow reader slows the sender down instead of buffering data. Used only on the job's event
+/// loop.
+/// </summary>
 internal sealed class OnDemandSocket(JobEventLoop loop, ConnectedSocket socket, TrafficCounters traffic) : TcpConnection(socket, traffic)
 {
     private readonly TrafficCounters _traffic = traffic;

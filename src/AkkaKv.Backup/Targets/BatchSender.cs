@@ -4,7 +4,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>Applies a batch of commands in rounds; a round sends one transaction to each shard. A command that spans shards is replaced by single-shard commands, and later commands for its slots wait until it is applied.</summary>
+/// <summary>
+/// Applies a batch of commands in rounds; a round sends one transaction to each shard. A command that spans shards is replaced by single-shard commands, and
+/// later commands for its slots wait until it is applied.
+/// </summary>
 internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
 {
     private const int PairsPerCommandMax = 256;

@@ -166,7 +166,9 @@ internal sealed class ClusterTarget : IReplayTarget, IDisposable
         }
     }
 
-    /// <summary>Turns import-mode off, and then removes the job's marker keys. If <see cref="BeginAsync"/> was not called, this ends another run's job.</summary>
+    /// <summary>
+    /// Turns import-mode off, and then removes the job's marker keys. If <see cref="BeginAsync"/> was not called, this ends another run's job.
+    /// </summary>
     public async Task FinishAsync(CancellationToken stop)
     {
         await DrainAsync(stop);

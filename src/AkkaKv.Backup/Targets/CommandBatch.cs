@@ -67,7 +67,9 @@ internal sealed class CommandBatch
 
     public void Add(int database, params ReadOnlySpan<byte[]> words) => Add(database, new OwnedArguments(words).View);
 
-    /// <summary>Adds a command. Writes to the marker keys of a restore or copy are skipped; the source has such keys if it is itself the target of a job.</summary>
+    /// <summary>
+    /// Adds a command. Writes to the marker keys of a restore or copy are skipped; the source has such keys if it is itself the target of a job.
+    /// </summary>
     public void Add(int database, in Arguments command)
     {
         _keys.Clear();

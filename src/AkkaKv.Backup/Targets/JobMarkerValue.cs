@@ -4,8 +4,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>
-/// The value of a marker key: a key in database 0 of each shard that tells operators of an unfinished job, and tells the job which transaction the shard has applied
-/// last.
+/// The value of a marker key: a key in database 0 of each shard that tells operators of an unfinished job, and tells the job which transaction the shard has
+/// applied last.
 /// </summary>
 /// <param name="Job">The kind of job that set the marker key: "restore" or "copy".</param>
 /// <param name="Description">A description of the job's source, for operators.</param>

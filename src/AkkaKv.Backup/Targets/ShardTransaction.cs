@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>A transaction on one target shard: MULTI, some commands, a SET of the job's marker key, and EXEC. The connection sends WATCH for that key before the transaction, and again afterwards.</summary>
+/// <summary>
+/// A transaction on one target shard: MULTI, some commands, a SET of the job's marker key, and EXEC. The connection sends WATCH for that key before the
+/// transaction, and again afterwards.
+/// </summary>
 internal sealed class ShardTransaction
 {
     private readonly OutputBuffer _requests = new();

@@ -2,11 +2,13 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>One run's ownership of a target: it keeps a marker key in each shard, keeps import-mode on, and uses the marker keys to detect lost writes after a failure.</summary>
+/// <summary>
+/// One run's ownership of a target: it keeps a marker key in each shard, keeps import-mode on, and uses the marker keys to detect lost writes after a failure.
+/// </summary>
 /// <remarks>
-/// Every transaction sets a new value of its shard's marker key, under a WATCH that was acknowledged before the transaction was sent. A new connection first rewrites
-/// each marker key, wherever its slot is by then. That aborts any transaction still in flight, so the value shows for certain whether the last one was applied. Any
-/// other value means lost writes, or a newer run.
+/// Every transaction sets a new value of its shard's marker key, under a WATCH that was acknowledged before the transaction was sent. A new connection first
+/// rewrites each marker key, wherever its slot is by then. That aborts any transaction still in flight, so the value shows for certain whether the last one was
+/// applied. Any other value means lost writes, or a newer run.
 /// </remarks>
 internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, TargetOptions options)
 {
@@ -34,10 +36,14 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     /// <summary>The slots that may have lost data since the caller last reset this set.</summary>
     public SlotSet Lost { get; set; } = SlotSet.None;
 
-    /// <summary>The marker keys of a suspended run whose data the caller may rely on. If they have changed when this run starts, all slots count as lost.</summary>
+    /// <summary>
+    /// The marker keys of a suspended run whose data the caller may rely on. If they have changed when this run starts, all slots count as lost.
+    /// </summary>
     public IReadOnlyDictionary<string, string>? Inherited { get; set; }
 
-    /// <summary>The error for a target whose marker keys are gone. Only an operator can tell whether the target was promoted, or has lost the data of those shards.</summary>
+    /// <summary>
+    /// The error for a target whose marker keys are gone. Only an operator can tell whether the target was promoted, or has lost the data of those shards.
+    /// </summary>
     public static BackupException MarksAreGone(string job) => new(
         BackupFailureKind.InUse,
         $"The target's marks are gone, as after a promotion. This {job} has stopped, because clients may be using it. If nobody promoted it, it has lost data: "
@@ -212,7 +218,9 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         mark.Confirmed = null;
     }
 
-    /// <summary>Fences a shard by rewriting the marker keys in it. The one that this run uses for the shard comes last, so that the connection keeps watching it.</summary>
+    /// <summary>
+    /// Fences a shard by rewriting the marker keys in it. The one that this run uses for the shard comes last, so that the connection keeps watching it.
+    /// </summary>
     private async Task FenceAsync(TargetShard shard, SortedDictionary<string, string> found, CancellationToken stop)
     {
         foreach (var mark in _marks.Where(mark => masters.OwnerOf(mark.Key) == shard).OrderBy(mark => mark == _markOf[shard]))
@@ -228,7 +236,10 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         }
     }
 
-    /// <summary>Interrupts an earlier run that is still writing, which would otherwise win every race for its marker key. XX keeps a delayed duplicate of this SET from recreating the key on a finished target.</summary>
+    /// <summary>
+    /// Interrupts an earlier run that is still writing, which would otherwise win every race for its marker key. XX keeps a delayed duplicate of this SET from
+    /// recreating the key on a finished target.
+    /// </summary>
     private async Task<string> InterruptAsync(TargetShard shard, string key, CancellationToken stop)
     {
         var value = NextValue();

@@ -89,7 +89,9 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         return found;
     }
 
-    /// <summary>Writes a WATCH of a marker key, so that the next transaction fails if the key changes. Must be followed by <see cref="ReadWatchAsync"/>.</summary>
+    /// <summary>
+    /// Writes a WATCH of a marker key, so that the next transaction fails if the key changes. Must be followed by <see cref="ReadWatchAsync"/>.
+    /// </summary>
     public static void WriteWatch(OutputBuffer requests, string key)
     {
         RequestWriter.Write(requests, "WATCH", key);

@@ -36,9 +36,13 @@ public static class CertificateLogin
     internal static AclUser? FindUser(AccessControl access, IReadOnlyList<string> names) =>
         names.Select(name => access.Find(AclFile.AsBytes(name))).FirstOrDefault(user => user is { IsEnabled: true });
 
-    internal static AclLogEntry Refusal(IReadOnlyList<string> names) => new(AclDenialReason.Certificate, AclRequestOrigin.TopLevel, "", AclFile.AsBytes(names[^1]));
+    internal static AclLogEntry Refusal(IReadOnlyList<string> names) =>
+        new(AclDenialReason.Certificate, AclRequestOrigin.TopLevel, "", AclFile.AsBytes(names[^1]));
 
-    /// <summary>Whether the request is CLIENT ROUTED, with which every router connection begins. A router's clients must not inherit the user of the router's certificate. The check is made here because the command's handler may never run.</summary>
+    /// <summary>
+    /// Whether the request is CLIENT ROUTED, with which every router connection begins. A router's clients must not inherit the user of the router's
+    /// certificate. The check is made here because the command's handler may never run.
+    /// </summary>
     private static bool IsFromRouter(in Arguments request) =>
         request.Count > 1 && Ascii.EqualsIgnoreCase(request[0], "CLIENT"u8) && Ascii.EqualsIgnoreCase(request[1], "ROUTED"u8);
 }

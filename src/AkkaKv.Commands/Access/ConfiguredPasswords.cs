@@ -5,7 +5,12 @@ using AkkaKv.Platform;
 namespace AkkaKv.Commands.Access;
 
 /// <summary>The passwords in a data node's configuration. They take precedence over passwords received from other nodes.</summary>
-/// <remarks>Settings made through a router are passed from node to node as long as any node is running, so a rolling restart with a new password would bring the old password back. Each forwarded password is therefore preceded by a label that holds the fingerprint of the sender's configured password. A node with a different configured password keeps its own. A password that an operator sets directly has no label. The label is an ACL DELUSER of an impossible user name, which Redis and earlier releases ignore.</remarks>
+/// <remarks>
+/// Settings made through a router are passed from node to node as long as any node is running, so a rolling restart with a new password would bring the old
+/// password back. Each forwarded password is therefore preceded by a label that holds the fingerprint of the sender's configured password. A node with a
+/// different configured password keeps its own. A password that an operator sets directly has no label. The label is an ACL DELUSER of an impossible user name,
+/// which Redis and earlier releases ignore.
+/// </remarks>
 public sealed class ConfiguredPasswords(CommandEngine engine)
 {
     private const string LabelWord = "configured-password";
@@ -25,7 +30,10 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     public bool IsRequirePassInForce =>
         engine.Access.Default is var user && (!user.IsEnabled || (!user.NeedsNoPassword && user.Accepts(Encoding.UTF8.GetBytes(engine.Settings.RequirePass))));
 
-    /// <summary>Whether this node would reject a login with its own <c>masterauth</c>. A shard's nodes are normally configured alike, so replicas then could not log in to a new master.</summary>
+    /// <summary>
+    /// Whether this node would reject a login with its own <c>masterauth</c>. A shard's nodes are normally configured alike, so replicas then could not log in
+    /// to a new master.
+    /// </summary>
     internal bool RefusesOwnLogin
     {
         get
@@ -77,7 +85,10 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     /// <summary>The name that identifies a user's passwords in a password label (the fingerprint message sent before a forwarded password).</summary>
     internal static string SubjectOf(string user) => $"user:{user}";
 
-    /// <summary>The name that identifies a CONFIG parameter in a password label (the fingerprint message sent before a forwarded password); null if the parameter is not a password.</summary>
+    /// <summary>
+    /// The name that identifies a CONFIG parameter in a password label (the fingerprint message sent before a forwarded password); null if the parameter is not
+    /// a password.
+    /// </summary>
     internal static string? SubjectOf(ConfigParameter? parameter) =>
         parameter == Setting.RequirePass ? DefaultUser : parameter == Setting.MasterPassword ? parameter.Name : null;
 
@@ -85,7 +96,10 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
 
     internal bool IsFromFile(ConfigParameter? parameter) => SubjectOf(parameter) is { } subject && _marks.GetValueOrDefault(subject) == FileMark;
 
-    /// <summary>Returns the request to forward. A password change is preceded by a label with the fingerprint of this node's configured password, unless the engine has no configuration.</summary>
+    /// <summary>
+    /// Returns the request to forward. A password change is preceded by a label with the fingerprint of this node's configured password, unless the engine has
+    /// no configuration.
+    /// </summary>
     internal byte[][][] Label(string? subject, byte[][] request) => subject is null || _marks.Count == 0
         ? [request]
         : [[[.. "ACL"u8], [.. "DELUSER"u8], AclText.Bytes($"{LabelWord} {subject} {_marks.GetValueOrDefault(subject)}")], request];
@@ -93,7 +107,10 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     /// <summary>Parses a password label: the fingerprint of another node's configured password, sent as the user name of an ACL DELUSER.</summary>
     internal void ReadLabel(string name) => _label = name.Split(' ') is [LabelWord, var subject, var mark] ? (subject, mark) : null;
 
-    /// <summary>Whether this node keeps its configured password instead of the one that another node is sending. Consumes the password fingerprint that the sender sent just before.</summary>
+    /// <summary>
+    /// Whether this node keeps its configured password instead of the one that another node is sending. Consumes the password fingerprint that the sender sent
+    /// just before.
+    /// </summary>
     internal bool Overrules(string subject)
     {
         string own = _marks.GetValueOrDefault(subject, "");

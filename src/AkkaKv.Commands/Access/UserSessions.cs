@@ -133,7 +133,10 @@ internal static class UserSessions
         return null;
     }
 
-    /// <summary>The database in which the connection's next command will run. In a transaction, the last queued SELECT determines it. EXEC repeats the ACL check for each command.</summary>
+    /// <summary>
+    /// The database in which the connection's next command will run. In a transaction, the last queued SELECT determines it. EXEC repeats the ACL check for
+    /// each command.
+    /// </summary>
     private static int NextDatabase(CommandEngine engine, ClientSession session) =>
         session.Transaction?.LastSelect is { } select && DatabaseRules.TryRead(select.Arguments.View[1], engine.Access.DatabaseCount, out int database)
             ? database

@@ -9,9 +9,15 @@ namespace AkkaKv.Commands.Cluster;
 /// The cursor of CLUSTERSCAN: <c>version.base.table-{tag}-position</c>. The tag hashes to <see cref="Slot"/>, so clients and routers send it to that slot's
 /// shard as if it were a key.
 /// </summary>
-/// <remarks>All slots below <see cref="Slot"/> have been scanned. Keys are not indexed by slot, so one pass over a shard's hash table returns the keys of all its slots from <see cref="Slot"/> on. While the slot map is unchanged, every shard that owns a slot from <see cref="Base"/> up to <see cref="Slot"/> has therefore been scanned completely. After a map change only the slots below <see cref="Slot"/> count as scanned, and some keys are returned twice.</remarks>
+/// <remarks>
+/// All slots below <see cref="Slot"/> have been scanned. Keys are not indexed by slot, so one pass over a shard's hash table returns the keys of all its slots
+/// from <see cref="Slot"/> on. While the slot map is unchanged, every shard that owns a slot from <see cref="Base"/> up to <see cref="Slot"/> has therefore
+/// been scanned completely. After a map change only the slots below <see cref="Slot"/> count as scanned, and some keys are returned twice.
+/// </remarks>
 /// <param name="Slot">The first slot that the scan has not finished.</param>
-/// <param name="MapVersion">The version of the slot map that applied to all hash table passes since slot <paramref name="Base"/>; 0 if no pass has begun.</param>
+/// <param name="MapVersion">
+/// The version of the slot map that applied to all hash table passes since slot <paramref name="Base"/>; 0 if no pass has begun.
+/// </param>
 /// <param name="Base">The slot at which the scan's first pass under <paramref name="MapVersion"/> began.</param>
 /// <param name="Table">Identifies the hash table in which <paramref name="Position"/> is valid.</param>
 /// <param name="Position">The scan cursor within the shard's hash table.</param>

@@ -15,7 +15,10 @@ namespace AkkaKv.Commands.Cluster;
 /// </remarks>
 public sealed class ClusterSettingsWait : ISessionHost
 {
-    /// <summary>How long to wait for the cluster's settings from a master of an earlier release, which does not answer a request for them. Such a master sends them at the start of the replication stream or of a slot import, which takes far less time.</summary>
+    /// <summary>
+    /// How long to wait for the cluster's settings from a master of an earlier release, which does not answer a request for them. Such a master sends them at
+    /// the start of the replication stream or of a slot import, which takes far less time.
+    /// </summary>
     private const long StreamMs = 3_000;
 
     /// <summary>

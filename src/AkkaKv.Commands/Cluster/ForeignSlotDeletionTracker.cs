@@ -29,7 +29,9 @@ internal sealed class ForeignSlotDeletionTracker
     /// <summary>Whether the keys of a slot may exist nowhere else.</summary>
     public bool MayBeOnlyCopy(int slot) => _origins[slot] == SlotKeyOrigin.Unknown;
 
-    /// <summary>Updates, for a new slot map, which slots' keys may be deleted. A map whose version is not newer invalidates all evidence gathered so far.</summary>
+    /// <summary>
+    /// Updates, for a new slot map, which slots' keys may be deleted. A map whose version is not newer invalidates all evidence gathered so far.
+    /// </summary>
     /// <param name="shard">The name of this node's shard.</param>
     /// <param name="before">The last map that this process knew; null: none.</param>
     /// <param name="after">The new slot map.</param>
@@ -65,7 +67,9 @@ internal sealed class ForeignSlotDeletionTracker
         }
     }
 
-    /// <summary>Allows removal of these slots' keys, because the source of a slot move resends them from the start or an operator requested the removal.</summary>
+    /// <summary>
+    /// Allows removal of these slots' keys, because the source of a slot move resends them from the start or an operator requested the removal.
+    /// </summary>
     public void Allow(IEnumerable<int> slots)
     {
         foreach (int slot in slots)

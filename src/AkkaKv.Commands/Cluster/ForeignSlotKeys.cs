@@ -39,7 +39,10 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
     /// </summary>
     private bool MayHaveAny => _hasAny || _needsRecheck || engine.Replication.IsReplica;
 
-    /// <summary>Schedules a new check for keys of other shards' slots, after a change to the slot map, the role, the data set or the set of slots whose keys may be deleted.</summary>
+    /// <summary>
+    /// Schedules a new check for keys of other shards' slots, after a change to the slot map, the role, the data set or the set of slots whose keys may be
+    /// deleted.
+    /// </summary>
     public void RequestRecheck() => _needsRecheck = true;
 
     /// <summary>Schedules the removal of the keys of the given slots.</summary>

@@ -9,7 +9,10 @@ namespace AkkaKv.Commands.Cluster;
 /// Marks the writes in the replication stream that only copy or remove keys for a slot move, so that replicas publish no keyspace events for them. A replica
 /// cannot infer this from its slot map, which is not part of the stream and may be ahead of it or behind.
 /// </summary>
-/// <remarks>The marker that flags the next write or transaction as part of a slot move is sent as a capability (<c>REPLCONF capa slot-move</c>), which Redis and earlier releases ignore.</remarks>
+/// <remarks>
+/// The marker that flags the next write or transaction as part of a slot move is sent as a capability (<c>REPLCONF capa slot-move</c>), which Redis and earlier
+/// releases ignore.
+/// </remarks>
 internal sealed class SlotMoveWriteTagger(CommandEngine engine)
 {
     private static readonly OwnedArguments Mark = new("REPLCONF"u8.ToArray(), "capa"u8.ToArray(), "slot-move"u8.ToArray());
@@ -19,7 +22,10 @@ internal sealed class SlotMoveWriteTagger(CommandEngine engine)
     /// <summary>On a replica: whether the master's current write belongs to a move.</summary>
     public bool IsMarked => _markedBy is not null;
 
-    /// <summary>On a master: sends replicas a REPLCONF that flags the next propagated write as part of a slot move. Nothing is sent if keyspace events are off, or inside a client's transaction.</summary>
+    /// <summary>
+    /// On a master: sends replicas a REPLCONF that flags the next propagated write as part of a slot move. Nothing is sent if keyspace events are off, or
+    /// inside a client's transaction.
+    /// </summary>
     public void Send()
     {
         if (engine.Settings.NotifyKeyspaceEvents != KeyspaceEvents.None && !engine.Propagation.IsInGroup)
@@ -49,7 +55,10 @@ internal sealed class SlotMoveWriteTagger(CommandEngine engine)
         }
     }
 
-    /// <summary>Clears the flag that says the next write belongs to a slot move, when the connection that set it closes. The next connection may carry another master's writes.</summary>
+    /// <summary>
+    /// Clears the flag that says the next write belongs to a slot move, when the connection that set it closes. The next connection may carry another master's
+    /// writes.
+    /// </summary>
     public void Disconnected(ClientSession session)
     {
         if (_markedBy == session)

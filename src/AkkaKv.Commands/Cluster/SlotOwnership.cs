@@ -12,7 +12,8 @@ public sealed class SlotOwnership
 
     internal SlotOwnership(CommandEngine engine)
     {
-        (_engine, Redirections, Notices, Imports) = (engine, new RedirectionDelay(engine), new SlotMoveNotifier(engine.Settings), new SlotImportCoordinator(engine));
+        (_engine, Redirections, Notices, Imports) = (engine, new RedirectionDelay(engine), new SlotMoveNotifier(engine.Settings),
+            new SlotImportCoordinator(engine));
         (Usage, Memory) = (new SlotUsage(engine), new SlotMemory(engine));
     }
 
@@ -174,7 +175,9 @@ public sealed class SlotOwnership
     internal string? BeginImport(ClientSession session, string moveId) =>
         _isGivenUp ? "TRYAGAIN This node is about to belong to no shard" : Imports.Begin(session, moveId);
 
-    /// <summary>Schedules the removal of keys in other shards' slots. If some may be the only copy, a copy of the data files is kept first. Returns an error, or null.</summary>
+    /// <summary>
+    /// Schedules the removal of keys in other shards' slots. If some may be the only copy, a copy of the data files is kept first. Returns an error, or null.
+    /// </summary>
     internal string? DiscardKeys(IReadOnlyList<int> slots)
     {
         ForeignSlotKeys foreign = _engine.ForeignKeys;

@@ -71,7 +71,10 @@ internal sealed class BackgroundWork(CommandEngine engine)
         }
     }
 
-    /// <summary>Continues unfinished background work after the queued messages have been processed. If no request ran meanwhile, the server is idle and the work's time share is not limited.</summary>
+    /// <summary>
+    /// Continues unfinished background work after the queued messages have been processed. If no request ran meanwhile, the server is idle and the work's time
+    /// share is not limited.
+    /// </summary>
     public void Continue(long nowMs)
     {
         if (!_hasWorkLeft)

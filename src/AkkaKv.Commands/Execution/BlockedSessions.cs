@@ -328,7 +328,9 @@ internal sealed class BlockedSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>Runs a held request so that an internal error in it affects neither the other held requests nor the client whose requests are currently being processed.</summary>
+    /// <summary>
+    /// Runs a held request so that an internal error in it affects neither the other held requests nor the client whose requests are currently being processed.
+    /// </summary>
     private ExecutionResult ExecuteHeldBack(ClientSession session, HeldBackRequest request, long nowMs)
     {
         try

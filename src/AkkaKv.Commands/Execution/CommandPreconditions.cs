@@ -203,7 +203,8 @@ internal sealed class CommandPreconditions
         // For a user with all permissions, this comparison is the whole ACL check.
         if (session.Account is { HasAllPermissions: false } && !fromMaster)
         {
-            AclDenial denial = _engine.CheckAccess(session, row, request, session.Transaction is null ? AclRequestOrigin.TopLevel : AclRequestOrigin.Transaction);
+            AclDenial denial = _engine.CheckAccess(
+                session, row, request, session.Transaction is null ? AclRequestOrigin.TopLevel : AclRequestOrigin.Transaction);
             if (!denial.IsAllowed)
             {
                 return AclText.Bytes(denial.Error(row));

@@ -10,7 +10,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Runs commands that have passed the pre-execution checks: alone, in a transaction, for a script or after blocking. Propagates each command and records its statistics.</summary>
+/// <summary>
+/// Runs commands that have passed the pre-execution checks: alone, in a transaction, for a script or after blocking. Propagates each command and records its
+/// statistics.
+/// </summary>
 internal sealed class CommandRunner
 {
     private readonly CommandEngine _engine;
@@ -129,7 +132,8 @@ internal sealed class CommandRunner
         }
         finally
         {
-            // End the propagated transaction even after an internal error: the earlier commands have changed the store, and the next request must not become part of this transaction.
+            // End the propagated transaction even after an internal error: the earlier commands have changed the store, and the next request must not become
+            // part of this transaction.
             _propagation.EndGroup();
             _propagation.Suppress();
             _context.IsInTransaction = false;

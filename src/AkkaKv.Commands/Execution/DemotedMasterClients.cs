@@ -86,7 +86,10 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
     public bool KnowsRole(ClientSession session) => session.IsFromFormerTerm || (engine.Cluster is not null && session.Kind == SessionKind.Normal)
         || session.Blocked is BlockedOnForwardedRequest || (_wasMaster && !engine.Replication.IsReplica && session.CreatedAtMs >= _changedAtMs);
 
-    /// <summary>The time since which a client must have been silent to count as idle. A client must be idle at two consecutive checks, because after a process stall every client seems idle although its request waits in the socket.</summary>
+    /// <summary>
+    /// The time since which a client must have been silent to count as idle. A client must be idle at two consecutive checks, because after a process stall
+    /// every client seems idle although its request waits in the socket.
+    /// </summary>
     private long TakeIdleLimit(long nowMs)
     {
         if (nowMs - _lookedAtMs < IdleMs / 2)

@@ -34,7 +34,10 @@ public sealed class ExpiryPolicy
     /// <summary>Expires the keys that clients wrote on a writable replica.</summary>
     internal ReplicaExpiry OfReplica { get; }
 
-    /// <summary>Whether this shard decides when a key has expired. False for a slot that the shard does not own or is handing over: the target shard has the key, and the expiry would be announced twice. In <c>import-mode</c> the server that is being copied decides.</summary>
+    /// <summary>
+    /// Whether this shard decides when a key has expired. False for a slot that the shard does not own or is handing over: the target shard has the key, and
+    /// the expiry would be announced twice. In <c>import-mode</c> the server that is being copied decides.
+    /// </summary>
     internal bool Decides(ReadOnlySpan<byte> key)
     {
         if (_engine.Settings.ImportMode)

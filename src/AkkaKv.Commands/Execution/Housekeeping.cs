@@ -3,7 +3,9 @@ using AkkaKv.Commands.Sessions;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>The engine's work between requests. The host calls it periodically, after each batch of requests, and whenever the engine asks for an extra call.</summary>
+/// <summary>
+/// The engine's work between requests. The host calls it periodically, after each batch of requests, and whenever the engine asks for an extra call.
+/// </summary>
 public sealed class Housekeeping(CommandEngine engine)
 {
     private bool _turnRequested;
@@ -51,7 +53,9 @@ public sealed class Housekeeping(CommandEngine engine)
         engine.Defragmentation.Continue();
     }
 
-    /// <summary>Call after each batch of requests or other work on the engine's thread. Does a little background work if any is pending and its time budget allows.</summary>
+    /// <summary>
+    /// Call after each batch of requests or other work on the engine's thread. Does a little background work if any is pending and its time budget allows.
+    /// </summary>
     public void EndTurn(long nowMs)
     {
         engine.ClientEviction.Enforce();

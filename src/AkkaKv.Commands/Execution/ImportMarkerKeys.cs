@@ -4,7 +4,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>The marker keys that a restore or copy writes to its target server while it is in progress. Each transaction of the restore or copy sets one.</summary>
+/// <summary>
+/// The marker keys that a restore or copy writes to its target server while it is in progress. Each transaction of the restore or copy sets one.
+/// </summary>
 public static class ImportMarkerKeys
 {
     /// <summary>Whether a key is the marker that a restore or copy writes while it is in progress.</summary>
@@ -13,7 +15,10 @@ public static class ImportMarkerKeys
     /// <summary>Whether a key is the marker that shows that a restore is incomplete.</summary>
     public static bool IsOfRestore(ReadOnlySpan<byte> key) => key.StartsWith("akkakv:restore-incomplete:{"u8);
 
-    /// <summary>Whether a backup tool's command bypasses maxmemory. The tool must be able to clear or promote a target server that is full, so only commands that add data other than the marker keys are refused, when they are queued.</summary>
+    /// <summary>
+    /// Whether a backup tool's command bypasses maxmemory. The tool must be able to clear or promote a target server that is full, so only commands that add
+    /// data other than the marker keys are refused, when they are queued.
+    /// </summary>
     internal static bool PassesMemoryLimit(ClientSession session, CommandRow row, in Arguments request) =>
         session.IsBackupTool && (!row.Has(CommandFlags.DenyOom | CommandFlags.RunsScript) || (row.FullName == "set" && IsKey(request[1])));
 }

@@ -79,7 +79,8 @@ internal sealed class NewMasterForwarder(CommandEngine engine)
             return;
         }
 
-        // The client's permissions were already checked here, so a NOPERM or NOAUTH from the new master concerns this node's own login and is not passed to the client.
+        // The client's permissions were already checked here, so a NOPERM or NOAUTH from the new master concerns this node's own login and is not passed to the
+        // client.
         if (!reply.IsEmpty && !reply.StartsWith("-NOPERM"u8) && !reply.StartsWith("-NOAUTH"u8))
         {
             session.Output.Write(reply);

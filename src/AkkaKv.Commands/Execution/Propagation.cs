@@ -67,7 +67,9 @@ public sealed class Propagation
     /// <summary>Makes the next propagated command start with SELECT. Call it whenever a new consumer attaches to the stream.</summary>
     public void ForgetSelectedDatabase() => _selected = -1;
 
-    /// <summary>Whether the commands of a transaction or script are still being collected, so that their changes are not in the replication stream yet.</summary>
+    /// <summary>
+    /// Whether the commands of a transaction or script are still being collected, so that their changes are not in the replication stream yet.
+    /// </summary>
     public bool IsInGroup => _grouping;
 
     private bool HasAudience => _stream.HasConsumers(_replication.IsReplica);

@@ -5,7 +5,10 @@ using AkkaKv.Keyspace.Values.Hashes;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Expires the keys that clients wrote on a writable replica. The master does not know these keys and never sends their removal, so the replica removes them itself. Once the master writes such a key, the master decides its expiry again.</summary>
+/// <summary>
+/// Expires the keys that clients wrote on a writable replica. The master does not know these keys and never sends their removal, so the replica removes them
+/// itself. Once the master writes such a key, the master decides its expiry again.
+/// </summary>
 internal sealed class ReplicaExpiry(CommandEngine engine)
 {
     private readonly Dictionary<(int Database, byte[] Key), long> _expiries = new(DatabaseKeyComparer.Instance);

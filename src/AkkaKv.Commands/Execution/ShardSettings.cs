@@ -34,7 +34,10 @@ internal sealed class ShardSettings(CommandEngine engine)
         ? $"ERR '{parameter}' is a per-node setting and cannot be set through a router; set it on the node itself (the current master is {by.LocalAddress})"
         : null;
 
-    /// <summary>Checks whether a user name in another node's ACL DELUSER is really the password fingerprint for that node's next request, and stores it if so; see <see cref="ConfiguredPasswords"/>.</summary>
+    /// <summary>
+    /// Checks whether a user name in another node's ACL DELUSER is really the password fingerprint for that node's next request, and stores it if so; see
+    /// <see cref="ConfiguredPasswords"/>.
+    /// </summary>
     public void ReadLabel(ClientSession by, ReadOnlySpan<byte> name)
     {
         if (IsNode(by))
@@ -72,7 +75,10 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>Turns import-mode off before a shard gets its first slots. Restores and copies do not wait for a shard without slots, so the shard may have missed the end of import-mode, and a restarted source master would not send that change. A source master that is in import-mode turns it on again.</summary>
+    /// <summary>
+    /// Turns import-mode off before a shard gets its first slots. Restores and copies do not wait for a shard without slots, so the shard may have missed the
+    /// end of import-mode, and a restarted source master would not send that change. A source master that is in import-mode turns it on again.
+    /// </summary>
     public void ResetImportMode(ClientSession source)
     {
         if (engine.Settings.ImportMode && Sets(Setting.ImportMode))
@@ -160,7 +166,9 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>Filters another node's <see cref="GetRequests"/> down to the parameters and users not set here, with the password fingerprints that precede them.</summary>
+    /// <summary>
+    /// Filters another node's <see cref="GetRequests"/> down to the parameters and users not set here, with the password fingerprints that precede them.
+    /// </summary>
     public List<byte[][]> FindMissing(IReadOnlyList<byte[][]> requests) =>
         [.. requests.Where((request, at) => Lacks(ConfiguredPasswords.IsLabel(request) ? requests.ElementAtOrDefault(at + 1) ?? [] : request))];
 

@@ -3,13 +3,18 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Commands.Handlers;
 
-/// <summary>Checks maxmemory for a short request that can allocate gigabytes. The usual check before each command sees only the memory that is already in use.</summary>
+/// <summary>
+/// Checks maxmemory for a short request that can allocate gigabytes. The usual check before each command sees only the memory that is already in use.
+/// </summary>
 internal static class LargeAllocationCheck
 {
     // How far any write may exceed maxmemory without being refused.
     private const long ToleratedExcessBytes = 64 * 1024;
 
-    /// <summary>Whether a value of <paramref name="bytes"/> may grow by <paramref name="addedBytes"/>. With an eviction policy, room is made afterwards, so only the value itself must fit maxmemory. The same holds inside a transaction or a script, which was admitted as a whole and should not be cut short.</summary>
+    /// <summary>
+    /// Whether a value of <paramref name="bytes"/> may grow by <paramref name="addedBytes"/>. With an eviction policy, room is made afterwards, so only the
+    /// value itself must fit maxmemory. The same holds inside a transaction or a script, which was admitted as a whole and should not be cut short.
+    /// </summary>
     public static bool Fits(CommandContext context, long bytes, long addedBytes)
     {
         ServerSettings settings = context.Settings;

@@ -5,7 +5,9 @@ namespace AkkaKv.Commands.Host;
 /// <summary>The host's implementation of the CHECKPOINT subcommands. Each method writes its own reply.</summary>
 public interface ICheckpoints
 {
-    /// <summary>Records the current replication offset as a backup checkpoint, and holds the replies to later writes for at most <paramref name="holdMs"/>.</summary>
+    /// <summary>
+    /// Records the current replication offset as a backup checkpoint, and holds the replies to later writes for at most <paramref name="holdMs"/>.
+    /// </summary>
     void Mark(ClientSession session, int holdMs);
 
     /// <summary>Releases the write replies that were held for the session's checkpoint.</summary>

@@ -160,7 +160,9 @@ public interface IServerControl
     /// <summary>Whether a slot of this master is being moved, or is queued for a move.</summary>
     bool IsMoving(int slot) => false;
 
-    /// <summary>Starts or cancels the gradual move of all this shard's slots to other shards. After cancelling, the shard gets its share of the slots again.</summary>
+    /// <summary>
+    /// Starts or cancels the gradual move of all this shard's slots to other shards. After cancelling, the shard gets its share of the slots again.
+    /// </summary>
     void LeaveCluster(bool leaves)
     {
     }

@@ -18,7 +18,9 @@ public interface ISessionHost
     /// <summary>Whether the client has sent requests that are not executed yet. Valid only while its session is blocked.</summary>
     bool HasMoreInput => false;
 
-    /// <summary>Whether the client is known to have disconnected. The host may not have called <see cref="Sessions.SessionClosing.HangUp"/> yet, but it will.</summary>
+    /// <summary>
+    /// Whether the client is known to have disconnected. The host may not have called <see cref="Sessions.SessionClosing.HangUp"/> yet, but it will.
+    /// </summary>
     bool HasHungUp => false;
 
     /// <summary>The sizes of the connection's buffers that CLIENT LIST shows, in bytes.</summary>

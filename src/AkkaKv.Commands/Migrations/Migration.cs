@@ -42,7 +42,9 @@ public sealed class Migration
     internal IReadOnlyList<MigratingKey> Keys { get; }
 }
 
-/// <summary>A second MIGRATE request that resends the hashes with expiring fields in Valkey's format. Redis and Valkey have no common format for such hashes.</summary>
+/// <summary>
+/// A second MIGRATE request that resends the hashes with expiring fields in Valkey's format. Redis and Valkey have no common format for such hashes.
+/// </summary>
 /// <param name="Request">The commands of the retry: AUTH and SELECT again, then one RESTORE for each hash with expiring fields.</param>
 /// <param name="Replies">For each retried hash, the index of its reply to the first request.</param>
 public sealed record ValkeyMigrationRetry(byte[] Request, IReadOnlyList<int> Replies);

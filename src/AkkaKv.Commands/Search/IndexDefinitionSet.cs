@@ -59,7 +59,8 @@ public sealed class IndexDefinitionSet
 
     /// <summary>Builds an index set from requests such as those in <see cref="Requests"/>.</summary>
     /// <exception cref="SearchException">A request that defines an index or alias is rejected.</exception>
-    public static IndexDefinitionSet Of(IEnumerable<byte[][]> requests) => requests.Aggregate(Empty, (all, request) => all.Apply(new OwnedArguments(request).View));
+    public static IndexDefinitionSet Of(IEnumerable<byte[][]> requests) =>
+        requests.Aggregate(Empty, (all, request) => all.Apply(new OwnedArguments(request).View));
 
     /// <summary>The index set after a search command that a master has executed. An unsupported command is recorded in <see cref="Losses"/>.</summary>
     public IndexDefinitionSet After(in Arguments command)
@@ -127,7 +128,8 @@ public sealed class IndexDefinitionSet
         _indexes.GetValueOrDefault(name) ?? throw new SearchException($"Unknown index name {IncompatibleKey.Quote(Encoding.Latin1.GetBytes(name))}");
 
     /// <summary>Adds an index definition without SKIPINITIALSCAN, because a server that gets the definition after the keys must index them all.</summary>
-    private IndexDefinitionSet With(IndexDefinition definition) => new(_indexes.SetItem(definition.Name, definition with { SkipsInitialScan = false }), _aliases, Losses);
+    private IndexDefinitionSet With(IndexDefinition definition) =>
+        new(_indexes.SetItem(definition.Name, definition with { SkipsInitialScan = false }), _aliases, Losses);
 
     private IndexDefinitionSet WithAlias(string alias, string index) =>
         _indexes.ContainsKey(alias)

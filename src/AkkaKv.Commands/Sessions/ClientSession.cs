@@ -205,7 +205,10 @@ public sealed class ClientSession
     /// <summary>CLIENT CAPA replay: this import source sends a replication stream, which may have effects that ordinary clients cannot cause.</summary>
     internal bool ReplaysStream { get; set; }
 
-    /// <summary>Whether the replication stream comes from Redis 8, which propagates XGROUP CREATE with the original ENTRIESREAD instead of the capped value that it stored.</summary>
+    /// <summary>
+    /// Whether the replication stream comes from Redis 8, which propagates XGROUP CREATE with the original ENTRIESREAD instead of the capped value that it
+    /// stored.
+    /// </summary>
     public bool IsFromRedis8 { get; set; }
 
     /// <summary>The connection's traffic counters.</summary>

@@ -13,7 +13,10 @@ public sealed class RouterReconnectHistory(CommandEngine engine)
 
     private long MonotonicMs => engine.Server.TimestampNanoseconds / 1_000_000;
 
-    /// <summary>Whether a connection is shown to <paramref name="asker"/> as a client. Through a router each client is shown once, and the router's own connections are not shown.</summary>
+    /// <summary>
+    /// Whether a connection is shown to <paramref name="asker"/> as a client. Through a router each client is shown once, and the router's own connections are
+    /// not shown.
+    /// </summary>
     internal static bool IsClientTo(ClientSession asker, ClientSession session) =>
         asker.Router is null || session.Router is null or { Role: RouterLinkRole.Home };
 

@@ -6,7 +6,10 @@ namespace AkkaKv.Commands.Table;
 /// <summary>Runs a command: reads its arguments, changes the data, writes the reply.</summary>
 public delegate void CommandHandler(CommandContext context);
 
-/// <summary>One command or subcommand in the command table. The pre-execution checks read its flags; COMMAND and ACL read the rest. A row without a handler exists in Redis but is not implemented: it replies as an unknown command and is not listed.</summary>
+/// <summary>
+/// One command or subcommand in the command table. The pre-execution checks read its flags; COMMAND and ACL read the rest. A row without a handler exists in
+/// Redis but is not implemented: it replies as an unknown command and is not listed.
+/// </summary>
 public sealed class CommandRow
 {
     private readonly CommandFlags _flags;

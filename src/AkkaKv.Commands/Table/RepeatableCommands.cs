@@ -8,7 +8,10 @@ public static class RepeatableCommands
     /// <summary>Whether the command may be repeated whatever its options are.</summary>
     public static bool Has(CommandRow command) => command.Has(CommandFlags.ReadOnly) || command.RepeatRule == WriteRepeatRule.Always;
 
-    /// <summary>A request's effects on data, which decide whether it can be retried. EXEC itself has none. A blocking pop (BLPOP) counts as having none: an error reply would not tell the client which element was popped either, so a retry loses nothing more.</summary>
+    /// <summary>
+    /// A request's effects on data, which decide whether it can be retried. EXEC itself has none. A blocking pop (BLPOP) counts as having none: an error reply
+    /// would not tell the client which element was popped either, so a retry loses nothing more.
+    /// </summary>
     internal static RequestEffects EffectsOf(CommandRow command, in Arguments request, bool isInTransaction)
     {
         if (command.Has(CommandFlags.ReadOnly))

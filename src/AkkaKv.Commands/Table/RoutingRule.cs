@@ -168,7 +168,10 @@ public sealed record RoutingRule(RoutingTarget To, ReplyMergeMode Merge = ReplyM
     /// <summary>Whether a command that is sent to several shards changes their state.</summary>
     public bool Changes { get; init; }
 
-    /// <summary>Called before a multi-key write is split across shards. If it finds a key with malformed arguments, only the sub-request with that key is sent, so the client gets the error and no shard changes.</summary>
+    /// <summary>
+    /// Called before a multi-key write is split across shards. If it finds a key with malformed arguments, only the sub-request with that key is sent, so the
+    /// client gets the error and no shard changes.
+    /// </summary>
     public MalformedKeyFinder? FindMalformedKey { get; init; }
 
     /// <summary>The error text for a refused command.</summary>

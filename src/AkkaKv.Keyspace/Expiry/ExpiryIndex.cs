@@ -79,7 +79,10 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         GiveBackRoom();
     }
 
-    /// <summary>Defers an entry's expiry by sorting it in the index as if it never expired. The entry keeps its real expiry time; a deferred entry is recognized by the mismatch between the two times.</summary>
+    /// <summary>
+    /// Defers an entry's expiry by sorting it in the index as if it never expired. The entry keeps its real expiry time; a deferred entry is recognized by the
+    /// mismatch between the two times.
+    /// </summary>
     public void Defer(EntryBlock entry)
     {
         AssertHas(entry);
@@ -92,7 +95,10 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         SiftDown(entry.ExpiryPosition, new ExpiryHeapNode { ExpireAtMs = long.MaxValue, Entry = entry });
     }
 
-    /// <summary>Examines the next <paramref name="positions"/> entries of the expiry index, and sorts those whose expiry was deferred by their real expiry time again. Returns false if no entry was deferred.</summary>
+    /// <summary>
+    /// Examines the next <paramref name="positions"/> entries of the expiry index, and sorts those whose expiry was deferred by their real expiry time again.
+    /// Returns false if no entry was deferred.
+    /// </summary>
     public bool ResumeSome(int positions)
     {
         if (_deferredCount == 0)

@@ -12,7 +12,9 @@ internal sealed class HeapContext(MemorySource source, MemoryReserve? reserve = 
     /// <summary>Bytes in use in all heaps of the context.</summary>
     public long UsedBytes { get; set; }
 
-    /// <summary>The number of removed values that wait to be freed, in all of the store's heaps. It is a running sum because the keyspace thread reads it very often.</summary>
+    /// <summary>
+    /// The number of removed values that wait to be freed, in all of the store's heaps. It is a running sum because the keyspace thread reads it very often.
+    /// </summary>
     public long ReclaimCount { get; set; }
 
     /// <summary>The access clock that new entries begin with.</summary>

@@ -5,7 +5,11 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>Incrementally moves the keys of a database out of sparse pages. After many scattered deletions every page holds a few keys, and none can be returned to the system. Compaction iterates over the table like SCAN and moves the blocks of keys, hash fields and set members where that helps to empty a page. Snapshots, their iterators and the expiry indexes are updated as for any other block move.</summary>
+/// <summary>
+/// Incrementally moves the keys of a database out of sparse pages. After many scattered deletions every page holds a few keys, and none can be returned to the
+/// system. Compaction iterates over the table like SCAN and moves the blocks of keys, hash fields and set members where that helps to empty a page. Snapshots,
+/// their iterators and the expiry indexes are updated as for any other block move.
+/// </summary>
 /// <remarks>Blocks that other blocks point to are not moved: list nodes, sorted set members, stream entries and overflow buckets.</remarks>
 internal sealed unsafe class MemoryCompaction(Database database)
 {

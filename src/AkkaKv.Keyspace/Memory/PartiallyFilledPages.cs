@@ -2,7 +2,10 @@ using System.Diagnostics;
 
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>A heap's slab pages that have free blocks, grouped by size class and by how full they are (fullness bands). New blocks come from the fullest page, so that sparse pages empty and return to the system. While a page is listed here, its blocks are only freed, never allocated, so it only moves to emptier bands.</summary>
+/// <summary>
+/// A heap's slab pages that have free blocks, grouped by size class and by how full they are (fullness bands). New blocks come from the fullest page, so that
+/// sparse pages empty and return to the system. While a page is listed here, its blocks are only freed, never allocated, so it only moves to emptier bands.
+/// </summary>
 internal sealed unsafe class PartiallyFilledPages
 {
     /// <summary>Number of fullness bands in each size class.</summary>

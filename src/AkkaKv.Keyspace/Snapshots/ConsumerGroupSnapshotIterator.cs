@@ -34,7 +34,9 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
         _consumers = new NestedSnapshotIterators<ConsumerSnapshotIterator>(owner, bit, consumer => new ConsumerSnapshotIterator(consumer, heap));
     }
 
-    /// <summary>Call before a consumer or one of its pending entries changes, so that the snapshot can save the old state. An entry that XNACK released has no consumer.</summary>
+    /// <summary>
+    /// Call before a consumer or one of its pending entries changes, so that the snapshot can save the old state. An entry that XNACK released has no consumer.
+    /// </summary>
     public void BeforeChange(EntryBlock consumer, StreamId? delivery)
     {
         var walk = consumer.IsNull ? null : _consumers.Find(consumer);

@@ -8,7 +8,13 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// One database's part of a snapshot. It is tied to the contents that the database had at the start: swapping databases does not affect it, and after a flush
 /// it keeps the contents until it is done.
 /// </summary>
-/// <remarks>Each entry has one mark bit per snapshot, and the database holds the current value of each bit, which new entries get. An entry whose bit differs from the database's existed at the snapshot's start and has not been visited. A writer hands such an entry to the snapshot before changing it. Both that and a regular visit set the entry's bit to the database's value. At the end all bits are equal, so the next snapshot starts by flipping the database's bit without touching any entry. The iteration works like SCAN, which misses no remaining entry; the bit filters out duplicates. Elements of large values have such bits too, so a large value is iterated in the same way instead of being copied whole.</remarks>
+/// <remarks>
+/// Each entry has one mark bit per snapshot, and the database holds the current value of each bit, which new entries get. An entry whose bit differs from the
+/// database's existed at the snapshot's start and has not been visited. A writer hands such an entry to the snapshot before changing it. Both that and a
+/// regular visit set the entry's bit to the database's value. At the end all bits are equal, so the next snapshot starts by flipping the database's bit without
+/// touching any entry. The iteration works like SCAN, which misses no remaining entry; the bit filters out duplicates. Elements of large values have such bits
+/// too, so a large value is iterated in the same way instead of being copied whole.
+/// </remarks>
 internal sealed class DatabaseSnapshot : IDisposable
 {
     private readonly byte _bit;
@@ -21,7 +27,10 @@ internal sealed class DatabaseSnapshot : IDisposable
     private bool _isTableWalked;
     private bool _isAbandoned;
 
-    /// <summary>Begins a snapshot of the current state of <paramref name="contents"/>. Each running snapshot needs one bit in every entry, and one of these bits must be unused.</summary>
+    /// <summary>
+    /// Begins a snapshot of the current state of <paramref name="contents"/>. Each running snapshot needs one bit in every entry, and one of these bits must be
+    /// unused.
+    /// </summary>
     /// <param name="index">The database's number at the start of the snapshot.</param>
     /// <param name="contents">The database's keys and values.</param>
     /// <param name="inParts">Whether the snapshot visits large values incrementally instead of in one piece.</param>

@@ -2,7 +2,10 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Snapshot iteration over one large value, which works like the iteration over a database. Unvisited elements are copied before they change. A value whose key is removed meanwhile is kept until the iteration is done.</summary>
+/// <summary>
+/// Snapshot iteration over one large value, which works like the iteration over a database. Unvisited elements are copied before they change. A value whose key
+/// is removed meanwhile is kept until the iteration is done.
+/// </summary>
 internal abstract class LargeValueSnapshotIterator
 {
     private readonly EntryBlock _head;

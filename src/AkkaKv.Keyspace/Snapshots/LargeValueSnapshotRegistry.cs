@@ -6,7 +6,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Tracks which snapshots are iterating over which large values of one heap. The root of such a value stores a number (its link) under which writers look up the iterators here. The number is 0 if no snapshot is iterating over the value, as is usual.</summary>
+/// <summary>
+/// Tracks which snapshots are iterating over which large values of one heap. The root of such a value stores a number (its link) under which writers look up
+/// the iterators here. The number is 0 if no snapshot is iterating over the value, as is usual.
+/// </summary>
 internal sealed unsafe class LargeValueSnapshotRegistry
 {
     private readonly Dictionary<uint, ValueUnderSnapshot> _walked = [];
@@ -96,7 +99,10 @@ internal sealed unsafe class LargeValueSnapshotRegistry
         }
     }
 
-    /// <summary>Call when a large value's key is removed. Returns true if a snapshot is still iterating over the value, which must then not be freed; <see cref="End"/> frees it later.</summary>
+    /// <summary>
+    /// Call when a large value's key is removed. Returns true if a snapshot is still iterating over the value, which must then not be freed; <see cref="End"/>
+    /// frees it later.
+    /// </summary>
     public bool Keep(EntryBlock entry)
     {
         if (!TryFind(entry, out var walked))

@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Snapshot iteration over a stream's consumer groups or a group's consumers, each of which needs a nested iterator. That iterator is created when the snapshot reaches the group or consumer, or just before it changes. A visited bit records this, as for the database's entries.</summary>
+/// <summary>
+/// Snapshot iteration over a stream's consumer groups or a group's consumers, each of which needs a nested iterator. That iterator is created when the snapshot
+/// reaches the group or consumer, or just before it changes. A visited bit records this, as for the database's entries.
+/// </summary>
 /// <param name="heap">The heap that holds the stream's groups or consumers.</param>
 /// <param name="bit">The bit that this snapshot uses in each entry to record that it has visited the entry.</param>
 /// <param name="begin">Begins the snapshot iteration over one group or consumer in its current state.</param>
@@ -15,7 +18,9 @@ internal sealed class NestedSnapshotIterators<TWalk>(NativeHeap heap, byte bit, 
     private ulong _cursor;
     private bool _isScanned;
 
-    /// <summary>Gets the snapshot iterator of a consumer group or consumer that is about to change; null if it is newer than the snapshot or was already visited.</summary>
+    /// <summary>
+    /// Gets the snapshot iterator of a consumer group or consumer that is about to change; null if it is newer than the snapshot or was already visited.
+    /// </summary>
     public unsafe TWalk? Find(EntryBlock element)
     {
         BeginIfUnseen(element);

@@ -4,7 +4,11 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Snapshot iteration over the pending entries of a consumer group or consumer, in id order, a few dozen at a time. Before a pending entry is added, changed or removed, its old state (or its absence) is saved here, and the iteration reports that saved state instead of the current one. Nothing is saved for ids already visited, or above the last id at the snapshot's start, so delivering new entries costs nothing.</summary>
+/// <summary>
+/// Snapshot iteration over the pending entries of a consumer group or consumer, in id order, a few dozen at a time. Before a pending entry is added, changed or
+/// removed, its old state (or its absence) is saved here, and the iteration reports that saved state instead of the current one. Nothing is saved for ids
+/// already visited, or above the last id at the snapshot's start, so delivering new entries costs nothing.
+/// </summary>
 internal unsafe class PendingEntriesSnapshotIterator
 {
     private readonly NativeHeap _heap;
@@ -78,7 +82,10 @@ internal unsafe class PendingEntriesSnapshotIterator
         _pending = null;
     }
 
-    /// <summary>Examines as many pending entries as the buffer holds, and returns how many of them existed when the snapshot started. A result of 0 does not mean that the iteration is done.</summary>
+    /// <summary>
+    /// Examines as many pending entries as the buffer holds, and returns how many of them existed when the snapshot started. A result of 0 does not mean that
+    /// the iteration is done.
+    /// </summary>
     public int Next(Span<StreamDelivery> found)
     {
         fixed (IdTreeRoot* root = &_changed)

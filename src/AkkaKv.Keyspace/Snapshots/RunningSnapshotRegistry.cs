@@ -5,7 +5,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>The snapshots that are iterating over one database. Each is assigned one bit in every entry, which records whether it has visited that entry; see <see cref="DatabaseSnapshot"/>.</summary>
+/// <summary>
+/// The snapshots that are iterating over one database. Each is assigned one bit in every entry, which records whether it has visited that entry; see
+/// <see cref="DatabaseSnapshot"/>.
+/// </summary>
 internal sealed class RunningSnapshotRegistry(NativeHeap heap, KeyHasher hasher)
 {
     /// <summary>The most snapshots that can run at once: one for each bit of an entry's mark byte.</summary>
@@ -53,7 +56,8 @@ internal sealed class RunningSnapshotRegistry(NativeHeap heap, KeyHasher hasher)
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void HandOver(EntryBlock entry)
     {
-        // Mark the entry as visited after each snapshot's copy, so that no snapshot gets the entry twice if the next copy runs out of memory and the change is abandoned.
+        // Mark the entry as visited after each snapshot's copy, so that no snapshot gets the entry twice if the next copy runs out of memory and the change is
+        // abandoned.
         for (var unseen = (uint)(entry.SnapshotMarks ^ heap.EntryMarks); unseen != 0; unseen &= unseen - 1)
         {
             _walking[BitOperations.TrailingZeroCount(unseen)]!.Keep(entry, hasher);

@@ -5,7 +5,10 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// <summary>The kinds of parts in which a snapshot reports a large value.</summary>
 public enum SnapshotPartKind
 {
-    /// <summary>The start of a large value in a snapshot, with <see cref="SnapshotPart.Key"/> and <see cref="SnapshotPart.Count"/> set. All its elements follow before any other key.</summary>
+    /// <summary>
+    /// The start of a large value in a snapshot, with <see cref="SnapshotPart.Key"/> and <see cref="SnapshotPart.Count"/> set. All its elements follow before
+    /// any other key.
+    /// </summary>
     Start,
 
     /// <summary>The next element of a large value, in unspecified order; for a list or stream, the next node, front to back.</summary>
@@ -14,7 +17,9 @@ public enum SnapshotPartKind
     /// <summary>A stream's metadata (<see cref="SnapshotPart.Stream"/>), which a snapshot reports after the stream's nodes.</summary>
     Stream,
 
-    /// <summary>The next piece of a stream's consumer groups (<see cref="SnapshotPart.Group"/>), which a snapshot reports after the stream's metadata.</summary>
+    /// <summary>
+    /// The next piece of a stream's consumer groups (<see cref="SnapshotPart.Group"/>), which a snapshot reports after the stream's metadata.
+    /// </summary>
     Group,
 
     /// <summary>A stream's <see cref="SnapshotPart.Idempotency"/> state, which follows its consumer groups from RDB type 26 on.</summary>
@@ -61,7 +66,10 @@ public readonly ref struct SnapshotPart
     /// </summary>
     public Entry Element { get; internal init; }
 
-    /// <summary>The data of a <see cref="SnapshotPartKind.Element"/> part of a list or stream. For a list, it is consecutive listpack entries without the listpack's header and terminator. For a stream, it is one node: a whole listpack in Redis's format.</summary>
+    /// <summary>
+    /// The data of a <see cref="SnapshotPartKind.Element"/> part of a list or stream. For a list, it is consecutive listpack entries without the listpack's
+    /// header and terminator. For a stream, it is one node: a whole listpack in Redis's format.
+    /// </summary>
     public ReadOnlySpan<byte> Entries { get; internal init; }
 
     /// <summary>The number of list elements in <see cref="Entries"/>.</summary>

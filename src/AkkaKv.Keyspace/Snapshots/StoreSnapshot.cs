@@ -143,7 +143,9 @@ public sealed class StoreSnapshot : IDisposable
 
     private DatabaseSnapshot? Part(int database) => _parts.Find(part => part.Index == database);
 
-    /// <summary>Chooses the per-database snapshot to continue with: the one that is in the middle of a large value, otherwise any that has saved copies of changed keys.</summary>
+    /// <summary>
+    /// Chooses the per-database snapshot to continue with: the one that is in the middle of a large value, otherwise any that has saved copies of changed keys.
+    /// </summary>
     private DatabaseSnapshot? NextWithKept()
     {
         DatabaseSnapshot? waiting = null;

@@ -61,7 +61,10 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
         node.SnapshotMarks ^= Bit;
     }
 
-    /// <summary>Saves a consumer group's old state for the snapshot before the group is changed or removed. If a consumer or a pending entry is given, its old state is saved too.</summary>
+    /// <summary>
+    /// Saves a consumer group's old state for the snapshot before the group is changed or removed. If a consumer or a pending entry is given, its old state is
+    /// saved too.
+    /// </summary>
     public void BeforeChange(EntryBlock group, EntryBlock consumer, StreamId? delivery)
     {
         if (_groups.Find(group) is { } walk)

@@ -65,7 +65,9 @@ internal static unsafe class BucketChain
         return new Slot(bucket, index);
     }
 
-    /// <summary>Removes an entry from the bucket <paramref name="first"/> or its overflow buckets, and fills the gap with an entry from the last of these buckets.</summary>
+    /// <summary>
+    /// Removes an entry from the bucket <paramref name="first"/> or its overflow buckets, and fills the gap with an entry from the last of these buckets.
+    /// </summary>
     public static void Remove(Bucket* first, Slot slot, NativeHeap heap)
     {
         slot.Bucket->Clear(slot.Index);

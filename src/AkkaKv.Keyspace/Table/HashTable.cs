@@ -147,7 +147,10 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         *root = new TableRoot { SnapshotLink = root->SnapshotLink };
     }
 
-    /// <summary>Frees the table's entries, with <paramref name="free"/>, and its overflow buckets until <paramref name="budget"/> is used up. An entry costs one unit, and so do a few empty buckets. Returns true when nothing is left. Until then the table must not be used for anything else.</summary>
+    /// <summary>
+    /// Frees the table's entries, with <paramref name="free"/>, and its overflow buckets until <paramref name="budget"/> is used up. An entry costs one unit,
+    /// and so do a few empty buckets. Returns true when nothing is left. Until then the table must not be used for anything else.
+    /// </summary>
     /// <param name="free">The callback that frees an entry's value and block.</param>
     /// <param name="budget">The work allowed; reduced by the work done.</param>
     public bool FreeSome(EntryFreer free, ref int budget)
@@ -223,7 +226,8 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
 
     private void FreeNextBuckets(EntryFreer free, ref int budget)
     {
-        // While the table is freed, the resize's moved-bucket counter serves as the cursor: first through the old array's remaining buckets, then through the new array.
+        // While the table is freed, the resize's moved-bucket counter serves as the cursor: first through the old array's remaining buckets, then through the
+        // new array.
         budget--;
         for (var empty = 0; empty < EmptyBucketsPerStep; empty++)
         {

@@ -23,7 +23,9 @@ internal struct TableRoot
     /// <summary>The number of entries in the hash table.</summary>
     public long Count;
 
-    /// <summary>The number under which <see cref="Snapshots.LargeValueSnapshotRegistry"/> lists the snapshots iterating over this value; 0 if there are none.</summary>
+    /// <summary>
+    /// The number under which <see cref="Snapshots.LargeValueSnapshotRegistry"/> lists the snapshots iterating over this value; 0 if there are none.
+    /// </summary>
     public uint SnapshotLink;
 
     /// <summary>

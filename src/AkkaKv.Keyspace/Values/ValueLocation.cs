@@ -57,7 +57,10 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
     /// </summary>
     public void BeginChange() => contents.Marks.BeforeChange(Block);
 
-    /// <summary>Resizes the value to <paramref name="length"/> bytes and returns it. Existing bytes are kept up to that length; added bytes are undefined. Strings get spare capacity as in Redis; packed values get only the allocator's rounding.</summary>
+    /// <summary>
+    /// Resizes the value to <paramref name="length"/> bytes and returns it. Existing bytes are kept up to that length; added bytes are undefined. Strings get
+    /// spare capacity as in Redis; packed values get only the allocator's rounding.
+    /// </summary>
     public Span<byte> Resize(int length)
     {
         var entry = Block;
@@ -85,7 +88,9 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
         return successor.Value;
     }
 
-    /// <summary>Replaces the value's layout and content. The old bytes are freed, but not the blocks that they point to; the caller must hand those over or free them.</summary>
+    /// <summary>
+    /// Replaces the value's layout and content. The old bytes are freed, but not the blocks that they point to; the caller must hand those over or free them.
+    /// </summary>
     /// <param name="layout">The value's new memory layout.</param>
     /// <param name="content">The value's new bytes, which must not point into the old value.</param>
     public void Convert(ValueLayout layout, ReadOnlySpan<byte> content)

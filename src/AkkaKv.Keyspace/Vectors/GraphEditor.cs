@@ -125,7 +125,10 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         Free(node);
     }
 
-    /// <summary>Completes a deep copy of a graph: the root starts as a bytewise copy of <paramref name="source"/> and gets its own nodes. If memory runs out, <see cref="FreeSome"/> frees the nodes copied so far.</summary>
+    /// <summary>
+    /// Completes a deep copy of a graph: the root starts as a bytewise copy of <paramref name="source"/> and gets its own nodes. If memory runs out,
+    /// <see cref="FreeSome"/> frees the nodes copied so far.
+    /// </summary>
     public void CopyFrom(GraphRoot* source)
     {
         *graph = new GraphRoot { Format = source->Format, M = source->M };

@@ -49,7 +49,10 @@ internal unsafe struct GraphRoot
 
     public readonly Span<byte> VectorOf(GraphNode* node) => new(node->Vector, Format.Bytes);
 
-    /// <summary>Restores a saved link between two graph nodes. The link is dropped if either node has no room, which happens only if the file has more than <see cref="LinksMax"/> links for one node.</summary>
+    /// <summary>
+    /// Restores a saved link between two graph nodes. The link is dropped if either node has no room, which happens only if the file has more than
+    /// <see cref="LinksMax"/> links for one node.
+    /// </summary>
     public readonly void ConnectIfRoom(GraphNode* left, GraphNode* right, int layer)
     {
         if (left->Links(layer).Free > 0 && right->Links(layer).Free > 0)

@@ -5,11 +5,17 @@ namespace AkkaKv.Keyspace.Vectors;
 /// <summary>Filters the nodes that a <see cref="IncrementalGraphSearch"/> may return, and gives them labels that are more stable than their ids.</summary>
 internal unsafe interface IGraphNodeLabeler
 {
-    /// <summary>Gets the label under which a graph node appears in the search's results, or a negative number to exclude the node. It may be called twice for a node if the graph changes during the search.</summary>
+    /// <summary>
+    /// Gets the label under which a graph node appears in the search's results, or a negative number to exclude the node. It may be called twice for a node if
+    /// the graph changes during the search.
+    /// </summary>
     int LabelOf(GraphRoot* graph, GraphNode* node, float distance);
 }
 
-/// <summary>An incremental form of <see cref="GraphSearch"/>; the graph may change or move between its steps. It stores node ids, not addresses. A removal gives the freed id to another node, so the search may skip that node or visit it twice.</summary>
+/// <summary>
+/// An incremental form of <see cref="GraphSearch"/>; the graph may change or move between its steps. It stores node ids, not addresses. A removal gives the
+/// freed id to another node, so the search may skip that node or visit it twice.
+/// </summary>
 internal sealed unsafe class IncrementalGraphSearch
 {
     // Bytes of vectors that are compared in about 100 microseconds, and the fixed cost of a comparison in bytes.

@@ -161,7 +161,10 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         }
     }
 
-    /// <summary>Drops a node's longest redundant link above a given distance. A link is redundant if its two nodes have a common neighbour that is no farther from either of them than they are from each other.</summary>
+    /// <summary>
+    /// Drops a node's longest redundant link above a given distance. A link is redundant if its two nodes have a common neighbour that is no farther from
+    /// either of them than they are from each other.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool TryDropDetour(GraphNode* node, float beyond)
     {

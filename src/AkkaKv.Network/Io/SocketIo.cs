@@ -29,7 +29,9 @@ internal abstract class SocketIo
     /// <summary>Creates the fastest implementation that this system has for a socket.</summary>
     /// <param name="socket">The connected socket to send and receive on.</param>
     /// <param name="owner">Receives the socket's events and results.</param>
-    /// <param name="isOutgoing">Whether the socket is an outgoing connection. .NET already polls outgoing sockets, so polling them on our own threads too would only add cost.</param>
+    /// <param name="isOutgoing">
+    /// Whether the socket is an outgoing connection. .NET already polls outgoing sockets, so polling them on our own threads too would only add cost.
+    /// </param>
     /// <param name="thread">The socket thread that should serve the socket; see <see cref="ConnectedSocket.PreferredThread"/>.</param>
     public static SocketIo Over(Socket socket, ISocketIoOwner owner, bool isOutgoing, int? thread = null) =>
         LinuxCalls.AreSupported && !IsPortable && !isOutgoing ? new EpollIo(socket, owner, thread) : new AsyncEventArgsSocketIo(socket, owner);

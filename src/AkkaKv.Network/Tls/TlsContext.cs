@@ -131,7 +131,8 @@ public sealed class TlsContext
             CertificateChainPolicy = TrustOnly(state.Credentials.Authorities),
             RemoteCertificateValidationCallback = state.Settings.VerifyNames ? VerifyAll : VerifyChain,
 
-            // Do not resume with a client certificate that needs intermediates: a session ticket holds none, and an AkkaKv server verifies the client again on resumption.
+            // Do not resume with a client certificate that needs intermediates: a session ticket holds none, and an AkkaKv server verifies the client again on
+            // resumption.
             AllowTlsResume = state.Credentials.Client is not { IntermediateCertificates.Count: > 0 },
         };
     }

@@ -25,7 +25,10 @@ internal sealed class DowningPolicy(long stableAfterMs)
         return [.. _cutOffForMs.Where(member => member.Value >= waitMs).Select(member => member.Key)];
     }
 
-    /// <summary>Whether this side of a partition has the majority of the sentinels, or of all members if there are no sentinels. In an even split, the half with the first member wins.</summary>
+    /// <summary>
+    /// Whether this side of a partition has the majority of the sentinels, or of all members if there are no sentinels. In an even split, the half with the
+    /// first member wins.
+    /// </summary>
     private static bool HasMostSentinels(IReadOnlyList<MemberView> members)
     {
         var counted = members.Any(member => member.IsSentinel) ? [.. members.Where(member => member.IsSentinel)] : members;

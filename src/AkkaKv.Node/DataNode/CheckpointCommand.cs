@@ -8,8 +8,14 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Implements CHECKPOINT. A backup sends each master CHECKPOINT MARK, which notes its replication position and holds back the replies to later writes, and commits once all masters have answered. If no hold timed out, no write after any noted position was acknowledged before the last position was noted, so the positions form one consistent instant. Used only inside the keyspace actor.</summary>
-/// <remarks>A checkpoint delays only replies, in the <see cref="CommitGate"/>, not commands. It does not affect pauses, expiry, eviction or replication.</remarks>
+/// <summary>
+/// Implements CHECKPOINT. A backup sends each master CHECKPOINT MARK, which notes its replication position and holds back the replies to later writes, and
+/// commits once all masters have answered. If no hold timed out, no write after any noted position was acknowledged before the last position was noted, so the
+/// positions form one consistent instant. Used only inside the keyspace actor.
+/// </summary>
+/// <remarks>
+/// A checkpoint delays only replies, in the <see cref="CommitGate"/>, not commands. It does not affect pauses, expiry, eviction or replication.
+/// </remarks>
 internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine engine, ReplicationController replication, CommitGate gate) : ICheckpoints
 {
     /// <summary>How late a long timer can fire. Within this margin, the end of a checkpoint hold is timed in steps of one millisecond.</summary>

@@ -8,7 +8,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>The only owner of a node's data. It handles one message at a time, so nothing in the keyspace needs a lock. After each message it hands the writes to the replicas and the append-only file, and sends the replies that need not wait for them.</summary>
+/// <summary>
+/// The only owner of a node's data. It handles one message at a time, so nothing in the keyspace needs a lock. After each message it hands the writes to the
+/// replicas and the append-only file, and sends the replies that need not wait for them.
+/// </summary>
 internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
 {
     private readonly DataNodeContext _context;

@@ -12,7 +12,10 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>Builds the parts of a data node and connects them.</summary>
-/// <remarks>The engine calls replication, saving and <see cref="ServerControl"/>, and those three call the engine. They are built first, and reach the components built later through <see cref="DataNodeParts"/>, but never from their constructors.</remarks>
+/// <remarks>
+/// The engine calls replication, saving and <see cref="ServerControl"/>, and those three call the engine. They are built first, and reach the components built
+/// later through <see cref="DataNodeParts"/>, but never from their constructors.
+/// </remarks>
 internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDisposable
 {
     private readonly IDisk _disk;

@@ -3,7 +3,11 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Measures how long the keyspace takes for each message, during which all clients wait, for INFO's <c>turn_max_usec</c> and <c>eventloop_*</c>. While <c>latency-monitor-threshold</c> is set it also measures each message's processor time, which costs a system call. A slow message with little processor time was delayed by the machine.</summary>
+/// <summary>
+/// Measures how long the keyspace takes for each message, during which all clients wait, for INFO's <c>turn_max_usec</c> and <c>eventloop_*</c>. While
+/// <c>latency-monitor-threshold</c> is set it also measures each message's processor time, which costs a system call. A slow message with little processor time
+/// was delayed by the machine.
+/// </summary>
 internal sealed class KeyspaceMessageTimer(CommandEngine engine, IClock clock, IProcess process)
 {
     private long _begunAt;

@@ -2,10 +2,15 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Measures how long a message waits for the keyspace, which is the delay that clients see from one long command or many queued ones. One thread sends a probe message and reads the result; the keyspace actor answers the probe.</summary>
+/// <summary>
+/// Measures how long a message waits for the keyspace, which is the delay that clients see from one long command or many queued ones. One thread sends a probe
+/// message and reads the result; the keyspace actor answers the probe.
+/// </summary>
 internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeyspaceWork, IThreadPoolWorkItem
 {
-    /// <summary>How many checks may find that the keyspace has handled no new message before a probe is sent. By default the cron runs once for every two checks.</summary>
+    /// <summary>
+    /// How many checks may find that the keyspace has handled no new message before a probe is sent. By default the cron runs once for every two checks.
+    /// </summary>
     private const int QuietChecksMax = 2;
 
     private KeyspaceWorkContext? _turn;

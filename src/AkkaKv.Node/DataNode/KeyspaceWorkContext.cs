@@ -68,7 +68,11 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, CommitGate commi
         }
     }
 
-    /// <summary>Whether replies may acknowledge the writes of the current keyspace message. False if the lease expired meanwhile, after a slow command or a process pause: another master may already have written, and these writes will be lost. With a quorum, <see cref="Commits"/> decides instead, and holds the replies until the next lease.</summary>
+    /// <summary>
+    /// Whether replies may acknowledge the writes of the current keyspace message. False if the lease expired meanwhile, after a slow command or a process
+    /// pause: another master may already have written, and these writes will be lost. With a quorum, <see cref="Commits"/> decides instead, and holds the
+    /// replies until the next lease.
+    /// </summary>
     public bool MayAnswer() => Engine.Propagation.Changes == _changesAtBegin || MayAnswerLate();
 
     /// <summary>Whether replies may acknowledge the writes of an earlier keyspace message; see <see cref="MayAnswer"/>.</summary>

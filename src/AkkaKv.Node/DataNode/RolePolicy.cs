@@ -39,7 +39,10 @@ internal sealed class RolePolicy(string masterName, bool startsAsMaster, long de
     /// <summary>Whether the node still waits for a sentinel's confirmation before it serves.</summary>
     public bool IsPending { get; private set; } = startsAsMaster;
 
-    /// <summary>Records that a command promoted this node. The command carries no epoch. If the promotion were not recorded, a node that has had no sentinel notice yet could take a delayed notice of the previous master as new, and follow the master that it has just replaced.</summary>
+    /// <summary>
+    /// Records that a command promoted this node. The command carries no epoch. If the promotion were not recorded, a node that has had no sentinel notice yet
+    /// could take a delayed notice of the previous master as new, and follow the master that it has just replaced.
+    /// </summary>
     /// <param name="host">The host of the node's previous master.</param>
     /// <param name="port">The port of the node's previous master.</param>
     public void Promoted(string host, int port) => _promotedFrom = (host, port);

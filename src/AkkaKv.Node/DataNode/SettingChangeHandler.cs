@@ -9,7 +9,8 @@ namespace AkkaKv.Node.DataNode;
 
 /// <summary>Applies the settings whose effects lie outside of the engine, at the start and after CONFIG SET.</summary>
 internal sealed class SettingChangeHandler(
-    DataNodeContext context, NodePasswords passwords, KeyspaceWorkContext turn, TlsParameters tls, ReplicationController replication, NodePersistence persistence,
+    DataNodeContext context, NodePasswords passwords, KeyspaceWorkContext turn, TlsParameters tls, ReplicationController replication,
+    NodePersistence persistence,
     NodeAof aof, StatusReporter status)
 {
     private readonly SettingEffects _effects = new(turn.Engine.Settings);

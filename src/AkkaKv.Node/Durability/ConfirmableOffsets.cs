@@ -1,6 +1,8 @@
 namespace AkkaKv.Node.Durability;
 
-/// <summary>The replication offsets that a replica may confirm to its master. The keyspace writes the offsets; the link to the master reads them on its own thread.</summary>
+/// <summary>
+/// The replication offsets that a replica may confirm to its master. The keyspace writes the offsets; the link to the master reads them on its own thread.
+/// </summary>
 internal sealed class ConfirmableOffsets(ShardQuorum quorum)
 {
     private long _kept = long.MaxValue;
@@ -21,7 +23,9 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
     /// <summary>Whether the master's clients wait for this node's confirmations. Safe from any thread.</summary>
     public bool HasQuorum => quorum.IsOn;
 
-    /// <summary>With a quorum, sets the replication offset that the append-only file has reached; null without such a file. Returns whether the offset has changed.</summary>
+    /// <summary>
+    /// With a quorum, sets the replication offset that the append-only file has reached; null without such a file. Returns whether the offset has changed.
+    /// </summary>
     public bool SetKept(long? offset)
     {
         var kept = offset ?? long.MaxValue;
@@ -47,7 +51,10 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
         return true;
     }
 
-    /// <summary>Resets the fsynced offset after a snapshot has replaced the data in memory. This cannot wait for <see cref="SetFsynced"/> after the current keyspace message, because the link may send a confirmation before that.</summary>
+    /// <summary>
+    /// Resets the fsynced offset after a snapshot has replaced the data in memory. This cannot wait for <see cref="SetFsynced"/> after the current keyspace
+    /// message, because the link may send a confirmation before that.
+    /// </summary>
     public void DataReplaced()
     {
         if (Fsynced is not null)

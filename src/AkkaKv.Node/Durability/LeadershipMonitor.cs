@@ -2,7 +2,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>Ticks a master's <see cref="QuorumLeadership"/>, requests a newer epoch when it needs one, and logs why it cannot serve. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// Ticks a master's <see cref="QuorumLeadership"/>, requests a newer epoch when it needs one, and logs why it cannot serve. Used only inside the keyspace
+/// actor.
+/// </summary>
 internal sealed class LeadershipMonitor
 {
     /// <summary>How long a master waits for its quorum members before it logs a warning. Members usually connect within this time.</summary>

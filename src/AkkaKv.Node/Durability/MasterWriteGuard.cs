@@ -4,7 +4,10 @@ using AkkaKv.Commands.Host;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>Decides whether this master may serve clients, and passes the result to the engine. The master needs a lease from the sentinels and, with a quorum, proof that it has every acknowledged write. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// Decides whether this master may serve clients, and passes the result to the engine. The master needs a lease from the sentinels and, with a quorum, proof
+/// that it has every acknowledged write. Used only inside the keyspace actor.
+/// </summary>
 /// <param name="fence">The master's write lease; null if the node needs none.</param>
 /// <param name="quorum">This node's membership in the write quorum of its shard.</param>
 /// <param name="engine">The engine that serves the clients.</param>

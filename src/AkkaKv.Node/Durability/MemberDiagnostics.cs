@@ -15,7 +15,10 @@ internal sealed class MemberDiagnostics
     private readonly Dictionary<string, QuorumMemberRecord> _byName = new(StringComparer.Ordinal);
     private readonly Dictionary<long, QuorumMemberRecord> _byConnection = [];
 
-    /// <summary>Records a quorum member's request for the replication stream. If the member reports no lost writes but is behind the offset that it confirmed earlier, returns that offset; otherwise null.</summary>
+    /// <summary>
+    /// Records a quorum member's request for the replication stream. If the member reports no lost writes but is behind the offset that it confirmed earlier,
+    /// returns that offset; otherwise null.
+    /// </summary>
     public long? RecordRequest(QuorumMemberHello statement, long nowMs)
     {
         var confirmed = _byName.GetValueOrDefault(statement.Name)?.Confirmed;

@@ -3,12 +3,21 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>Keeps a data node's <see cref="QuorumMemberState"/> in quorum.json, so that the node knows after a start whether it still has every write that it confirmed. Used only inside the keyspace actor, except <see cref="MayConfirm"/>.</summary>
-/// <remarks>The file quorum.json must be true whenever the process or the machine stops. So a state that promises less about the node's data is fsynced before the node acts on it, and a state that promises more is written only when the data files have caught up. While the file promises too much and cannot be replaced, the node confirms no writes.</remarks>
+/// <summary>
+/// Keeps a data node's <see cref="QuorumMemberState"/> in quorum.json, so that the node knows after a start whether it still has every write that it confirmed.
+/// Used only inside the keyspace actor, except <see cref="MayConfirm"/>.
+/// </summary>
+/// <remarks>
+/// The file quorum.json must be true whenever the process or the machine stops. So a state that promises less about the node's data is fsynced before the node
+/// acts on it, and a state that promises more is written only when the data files have caught up. While the file promises too much and cannot be replaced, the
+/// node confirms no writes.
+/// </remarks>
 /// <param name="standing">The member state to persist.</param>
 /// <param name="history">The node's replication history.</param>
 /// <param name="file">The file quorum.json.</param>
-/// <param name="boot">The machine's boot id. If it is empty, a node that was killed counts towards a majority again only when a master has readmitted it.</param>
+/// <param name="boot">
+/// The machine's boot id. If it is empty, a node that was killed counts towards a majority again only when a master has readmitted it.
+/// </param>
 /// <param name="text">Builds the log messages.</param>
 /// <param name="log">The log for messages about the node's quorum member state.</param>
 internal sealed class MemberStateJournal(
@@ -154,7 +163,10 @@ internal sealed class MemberStateJournal(
         Write(change);
     }
 
-    /// <summary>Called when a master's announcement of its epoch and quorum members has just been appended to the node's replication stream. The append-only file gets the announcement later.</summary>
+    /// <summary>
+    /// Called when a master's announcement of its epoch and quorum members has just been appended to the node's replication stream. The append-only file gets
+    /// the announcement later.
+    /// </summary>
     public void Marked() => Advance(history.Offset, settlesAt: history.Offset);
 
     /// <summary>If the replication id has changed, records the current member state under the new id.</summary>
@@ -253,7 +265,8 @@ internal sealed class MemberStateJournal(
 
     private void Failed(string reason, bool isStillTrue)
     {
-        // A missing quorum.json guarantees nothing, so deleting it is safe. But a node with an append-only file keeps quorum.json and waits: disks often fill up together, and if all nodes of a shard deleted the file, none would count towards a majority after a restart.
+        // A missing quorum.json guarantees nothing, so deleting it is safe. But a node with an append-only file keeps quorum.json and waits: disks often fill
+        // up together, and if all nodes of a shard deleted the file, none would count towards a majority after a restart.
         var isBlocked = !isStillTrue && !((_keptBy == DurabilityLevel.Memory || !file.Exists) && TryRemove());
         if (_problem is null || isBlocked != _isBlocked)
         {

@@ -17,7 +17,9 @@ internal sealed class QuorumFile(IDisk disk, string directory)
     /// <summary>Whether quorum.json exists.</summary>
     public bool Exists => _file.Exists;
 
-    /// <summary>Reads quorum.json. Returns null if it is missing or unusable; the node then does not count towards a majority until a master readmits it.</summary>
+    /// <summary>
+    /// Reads quorum.json. Returns null if it is missing or unusable; the node then does not count towards a majority until a master readmits it.
+    /// </summary>
     public QuorumFileContent? Read()
     {
         try

@@ -9,7 +9,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>This data node's membership in the write quorum of its shard: hosts a <see cref="QuorumMemberState"/>, and a <see cref="QuorumLeadership"/> while the node is the master. Everything runs inside the keyspace actor, except <see cref="IsOn"/> and <see cref="MayConfirm"/>.</summary>
+/// <summary>
+/// This data node's membership in the write quorum of its shard: hosts a <see cref="QuorumMemberState"/>, and a <see cref="QuorumLeadership"/> while the node
+/// is the master. Everything runs inside the keyspace actor, except <see cref="IsOn"/> and <see cref="MayConfirm"/>.
+/// </summary>
 internal sealed class ShardQuorum : IReplyQuorum
 {
     /// <summary>How long requests wait for a new master to prove that it has every acknowledged write.</summary>
@@ -73,7 +76,9 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>Whether this master may append to its replication stream.</summary>
     public bool MayAppend => _leadership is null or { IsMarked: true };
 
-    /// <summary>Whether the node serves clients as the quorum's master during the current keyspace message. The replies may then be sent only while the lease is valid.</summary>
+    /// <summary>
+    /// Whether the node serves clients as the quorum's master during the current keyspace message. The replies may then be sent only while the lease is valid.
+    /// </summary>
     public bool ServesByLease { get; private set; }
 
     /// <summary>Whether the node holds any key.</summary>
@@ -324,10 +329,15 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>The member state that this node reports to the master it connects to; null without a quorum.</summary>
     public QuorumMemberHello? Introduce() => IsOn ? MemberState.Introduce(_machine.Random.NextHex(16), _history.Offset) : null;
 
-    /// <summary>Notes a master's announcement of its epoch and quorum members that is being executed. It takes effect once it has been appended to this node's replication stream.</summary>
+    /// <summary>
+    /// Notes a master's announcement of its epoch and quorum members that is being executed. It takes effect once it has been appended to this node's
+    /// replication stream.
+    /// </summary>
     public void BeginMark(QuorumEpochMarker mark) => _passing = mark;
 
-    /// <summary>Called after a command from the master has been appended to this node's replication stream. Applies the pending epoch announcement, if any.</summary>
+    /// <summary>
+    /// Called after a command from the master has been appended to this node's replication stream. Applies the pending epoch announcement, if any.
+    /// </summary>
     public void ApplyPendingMark()
     {
         if (_passing is not { } mark)
@@ -357,7 +367,9 @@ internal sealed class ShardQuorum : IReplyQuorum
         journal.DataReplaced();
     }
 
-    /// <summary>After each keyspace message, appends any due announcements of the epoch and quorum members to the replication stream, and updates the committed offset.</summary>
+    /// <summary>
+    /// After each keyspace message, appends any due announcements of the epoch and quorum members to the replication stream, and updates the committed offset.
+    /// </summary>
     public void Advance()
     {
         _journal?.FollowHistory();
@@ -366,7 +378,8 @@ internal sealed class ShardQuorum : IReplyQuorum
             return;
         }
 
-        // After the lease has expired, a successor may be bootstrapping the shard. Announcing an epoch now would rank this node above the successor, whatever data this node has.
+        // After the lease has expired, a successor may be bootstrapping the shard. Announcing an epoch now would rank this node above the successor, whatever
+        // data this node has.
         var mayMark = leadership.IsMarked || _fence?.RemainingMs() is null or > 0;
         while (mayMark && !IsBlocked && leadership.NextMark() is { } mark)
         {

@@ -167,7 +167,8 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
 
         _right = right;
 
-        // Notify the keyspace on a worker thread. Otherwise the keyspace would run inline on this thread, including all messages that reach it meanwhile, and the lease would not be renewed.
+        // Notify the keyspace on a worker thread. Otherwise the keyspace would run inline on this thread, including all messages that reach it meanwhile, and
+        // the lease would not be renewed.
         machine.Workers.Run(fence.NotifyRightChanged);
     }
 

@@ -25,7 +25,10 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     /// <summary>Bytes of a request that must have arrived before a large argument gets its own buffer.</summary>
     private const int LargePrefixBytesMin = 16 * 1024;
 
-    /// <summary>A client that has sent more bytes than this probably has more in its socket, so its batch runs at once instead of waiting to be grouped with other clients' batches.</summary>
+    /// <summary>
+    /// A client that has sent more bytes than this probably has more in its socket, so its batch runs at once instead of waiting to be grouped with other
+    /// clients' batches.
+    /// </summary>
     private const int GatheredBytesMax = 15 * 1024;
 
     private readonly RequestParser _parser = new();
@@ -127,7 +130,9 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     /// <summary>Claims the posted batch for execution; false if it was claimed already.</summary>
     protected bool TryTakeBatch() => Interlocked.Exchange(ref _hasBatch, 0) != 0;
 
-    /// <summary>Logs the client in by its TLS certificate before the first batch runs; the session itself begins before the handshake. Called inside the keyspace actor.</summary>
+    /// <summary>
+    /// Logs the client in by its TLS certificate before the first batch runs; the session itself begins before the handshake. Called inside the keyspace actor.
+    /// </summary>
     protected void LogInByCertificate(CommandEngine engine, ClientSession session, long nowMs)
     {
         if (!_isFirstBatch)

@@ -5,7 +5,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>Answers clients during a long script. The keyspace calls this class from inside the script, to take and answer the request batches that wait in its mailbox. After the script, the queued messages for those batches have nothing left to do.</summary>
+/// <summary>
+/// Answers clients during a long script. The keyspace calls this class from inside the script, to take and answer the request batches that wait in its mailbox.
+/// After the script, the queued messages for those batches have nothing left to do.
+/// </summary>
 public sealed class BusyScriptResponder(IClock clock)
 {
     /// <summary>The minimum interval between two scans of all connections during a long script.</summary>
@@ -15,7 +18,9 @@ public sealed class BusyScriptResponder(IClock clock)
     private readonly HashSet<ClientConnection> _opening = [];
     private long _servedAt;
 
-    /// <summary>Registers a new connection. Its session begins either when the keyspace handles the connection's message, or earlier, during a long script.</summary>
+    /// <summary>
+    /// Registers a new connection. Its session begins either when the keyspace handles the connection's message, or earlier, during a long script.
+    /// </summary>
     internal void Announce(ClientConnection connection)
     {
         lock (_gate)
@@ -64,7 +69,10 @@ public sealed class BusyScriptResponder(IClock clock)
         }
     }
 
-    /// <summary>Whether the session has a reply that was written during the script's own keyspace message, such as to a blocking pop, and must wait for the disk or a majority. The disk and the replicas get that message's writes only when it has been handled, so the client must wait until then.</summary>
+    /// <summary>
+    /// Whether the session has a reply that was written during the script's own keyspace message, such as to a blocking pop, and must wait for the disk or a
+    /// majority. The disk and the replicas get that message's writes only when it has been handled, so the client must wait until then.
+    /// </summary>
     private static bool HasUnsafeOutput(ClientSession session, KeyspaceWorkContext turn) =>
         session.Output.Length > 0
             && (turn.Commits.Quorum is { HoldsReplies: true } || (turn.Commits.Stream is { } stream && stream.HoldsReplies(isAfterWrite: true)));

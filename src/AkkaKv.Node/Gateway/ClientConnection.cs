@@ -11,7 +11,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>A client connection of a data node. Executes its batches inside the keyspace actor, and sends the replies or holds them until their writes are durable.</summary>
+/// <summary>
+/// A client connection of a data node. Executes its batches inside the keyspace actor, and sends the replies or holds them until their writes are durable.
+/// </summary>
 internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISessionHost, IReplicaConnection, IHeldConnection
 {
     /// <summary>How long a batch of thousands of requests runs before it yields to other clients.</summary>
@@ -171,7 +173,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         return true;
     }
 
-    /// <summary>Sends the replies that were deferred until the whole group of request batches had run. The lease may have ended during another client's command; see <see cref="KeyspaceWorkContext.MayAnswer"/>.</summary>
+    /// <summary>
+    /// Sends the replies that were deferred until the whole group of request batches had run. The lease may have ended during another client's command; see
+    /// <see cref="KeyspaceWorkContext.MayAnswer"/>.
+    /// </summary>
     public void SendDeferred(bool needsLease)
     {
         if (needsLease && !_turn!.MayAnswerLate() && !TryFailWithoutLease(Enqueued))
@@ -198,7 +203,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>Replaces the held replies with errors. Closes the connection if its pushed messages cannot be distinguished from replies. Called inside the keyspace actor.</summary>
+    /// <summary>
+    /// Replaces the held replies with errors. Closes the connection if its pushed messages cannot be distinguished from replies. Called inside the keyspace
+    /// actor.
+    /// </summary>
     public void FailHeld(string error)
     {
         if (IsClosed || _held is not { IsWaiting: true } held)
@@ -233,7 +241,11 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         Session.Output.Clear();
     }
 
-    /// <summary>Called inside the keyspace actor when the master is replaced before a majority has all its writes. Output that has not reached the <see cref="CommitGate"/> yet must fail there, because a replica's replies do not wait for a majority. This concerns output queued behind held replies, output of the running batch, and output to be sent after the current keyspace message.</summary>
+    /// <summary>
+    /// Called inside the keyspace actor when the master is replaced before a majority has all its writes. Output that has not reached the
+    /// <see cref="CommitGate"/> yet must fail there, because a replica's replies do not wait for a majority. This concerns output queued behind held replies,
+    /// output of the running batch, and output to be sent after the current keyspace message.
+    /// </summary>
     public void MarkOutputInDoubt() =>
         _isInDoubt |= Session is { Kind: SessionKind.Normal, Output.Length: > 0 } && (_held is { IsWaiting: true } || Session.HasRunDataCommand || _sendsAtEnd);
 
@@ -282,7 +294,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>Whether the session's output may be sent. If the lease has expired since the writes were executed, the replies may be sent only as errors; see <see cref="UnknownOutcomePolicy"/>.</summary>
+    /// <summary>
+    /// Whether the session's output may be sent. If the lease has expired since the writes were executed, the replies may be sent only as errors; see
+    /// <see cref="UnknownOutcomePolicy"/>.
+    /// </summary>
     public bool MayAnswer(KeyspaceWorkContext turn) => turn.MayAnswer() || TryFailWithoutLease(Session.Output);
 
     private bool TryFailWithoutLease(OutputBuffer replies) => UnknownOutcomePolicy.TryFailWithoutLease(Session, replies);
@@ -297,7 +312,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>Sends the session's output, unless it must wait for durability. Disconnects a client that exceeds its output buffer limit. Called inside the keyspace actor.</summary>
+    /// <summary>
+    /// Sends the session's output, unless it must wait for durability. Disconnects a client that exceeds its output buffer limit. Called inside the keyspace
+    /// actor.
+    /// </summary>
     /// <param name="isAfterWrite">Whether the output comes from a batch that wrote.</param>
     /// <param name="isAboutData">Whether the output may reveal data.</param>
     public void SendOutput(bool isAfterWrite, bool isAboutData)
@@ -386,7 +404,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>Whether the client's unsent output still exceeds its soft limit. Disconnects the client if that has lasted too long. Called inside the keyspace actor.</summary>
+    /// <summary>
+    /// Whether the client's unsent output still exceeds its soft limit. Disconnects the client if that has lasted too long. Called inside the keyspace actor.
+    /// </summary>
     public bool IsStillLagging(KeyspaceWorkContext turn)
     {
         if (IsClosed || Session.Kind != SessionKind.Normal)

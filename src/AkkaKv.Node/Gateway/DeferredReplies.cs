@@ -3,8 +3,8 @@ using AkkaKv.Node.DataNode;
 namespace AkkaKv.Node.Gateway;
 
 /// <summary>
-/// The connections whose replies have passed all checks and are queued to be sent at the end of the <see cref="RequestBatchGroup"/>. They are sent earlier before
-/// any other client output and before the engine closes a connection, so the order on the wire is the order of execution. Used by the keyspace.
+/// The connections whose replies have passed all checks and are queued to be sent at the end of the <see cref="RequestBatchGroup"/>. They are sent earlier
+/// before any other client output and before the engine closes a connection, so the order on the wire is the order of execution. Used by the keyspace.
 /// </summary>
 internal sealed class DeferredReplies
 {

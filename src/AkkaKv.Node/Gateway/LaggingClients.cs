@@ -2,7 +2,10 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>The clients whose unread output exceeds their soft limit. A timer checks them, because a client that does not read may never get more output to trigger a check. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// The clients whose unread output exceeds their soft limit. A timer checks them, because a client that does not read may never get more output to trigger a
+/// check. Used only inside the keyspace actor.
+/// </summary>
 internal sealed class LaggingClients
 {
     private readonly HashSet<ClientConnection> _clients = [];

@@ -11,15 +11,23 @@ namespace AkkaKv.Node.Gateway;
 /// Batches that several clients sent at the same time, as one message to the keyspace. All are received, then all are executed, then all are answered. This
 /// lets their keys be prefetched together, and no system call evicts the engine's code from the CPU caches between two commands.
 /// </summary>
-/// <remarks>Each batch is still executed like a separate keyspace message, and its replies pass the same checks. The group never waits for input: it includes only sockets that were already reported as readable.</remarks>
+/// <remarks>
+/// Each batch is still executed like a separate keyspace message, and its replies pass the same checks. The group never waits for input: it includes only
+/// sockets that were already reported as readable.
+/// </remarks>
 internal sealed class RequestBatchGroup
 {
-    /// <summary>The most request batches that are executed as one group. With more, the first buffers would drop out of the CPU caches before they are used.</summary>
+    /// <summary>
+    /// The most request batches that are executed as one group. With more, the first buffers would drop out of the CPU caches before they are used.
+    /// </summary>
     private const int BatchesMax = KeyPrefetch.KeysMax;
 
     private const int RequestsMax = 512;
 
-    /// <summary>The longest time for executing one group of request batches. After this time the replies are sent, and other keyspace messages run before the remaining batches.</summary>
+    /// <summary>
+    /// The longest time for executing one group of request batches. After this time the replies are sent, and other keyspace messages run before the remaining
+    /// batches.
+    /// </summary>
     private const long DurationMaxMs = 5;
 
     private readonly INetwork _network;
@@ -39,11 +47,16 @@ internal sealed class RequestBatchGroup
     /// <summary>The replies that are sent when the whole group of request batches has run. Only the keyspace uses them.</summary>
     public DeferredReplies Replies { get; } = new();
 
-    /// <summary>Whether a request batch that the calling thread has just parsed must be grouped with other clients' batches. It must not overtake batches that already wait in a group.</summary>
+    /// <summary>
+    /// Whether a request batch that the calling thread has just parsed must be grouped with other clients' batches. It must not overtake batches that already
+    /// wait in a group.
+    /// </summary>
     /// <param name="mayWait">Whether the request batch may wait while other sockets are read.</param>
     public bool Takes(bool mayWait) => _unpostedRequests > 0 || (mayWait && _network.HasEventsLeft);
 
-    /// <summary>Adds a connection's request batch to the group of batches that run together, from any thread. The batch may be executed before this method returns.</summary>
+    /// <summary>
+    /// Adds a connection's request batch to the group of batches that run together, from any thread. The batch may be executed before this method returns.
+    /// </summary>
     public void Add(ClientConnection connection, int requests, bool mayWait)
     {
         lock (_gate)

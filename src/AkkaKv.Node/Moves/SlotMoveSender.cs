@@ -11,7 +11,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>Sends a slot move's data to the target over one connection: the definitions that all shards share, a snapshot of the keys, then every later write. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// Sends a slot move's data to the target over one connection: the definitions that all shards share, a snapshot of the keys, then every later write. Used only
+/// inside the keyspace actor.
+/// </summary>
 internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveLink link)
 {
     /// <summary>The most unanswered commands at the target: during the copy, and for the target to count as caught up.</summary>

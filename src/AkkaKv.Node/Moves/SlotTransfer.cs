@@ -6,7 +6,11 @@ using static AkkaKv.Node.Moves.ExportStage;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>One move of slots to another shard, inside the keyspace actor. It has the sentinels record the move, makes attempts until one has delivered all keys (<see cref="TransferAttempt"/>), and asks the sentinels to give the slots to the target. Until they decide, this shard owns the slots, so a failure before that changes nothing.</summary>
+/// <summary>
+/// One move of slots to another shard, inside the keyspace actor. It has the sentinels record the move, makes attempts until one has delivered all keys
+/// (<see cref="TransferAttempt"/>), and asks the sentinels to give the slots to the target. Until they decide, this shard owns the slots, so a failure before
+/// that changes nothing.
+/// </summary>
 /// <remarks>
 /// Every step towards the handover requires a serving master, in the term in which the move began (<see cref="SourceMasterTermGuard"/>). Any master may safely
 /// cancel.

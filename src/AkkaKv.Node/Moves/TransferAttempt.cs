@@ -4,7 +4,10 @@ using static AkkaKv.Node.Moves.ExportStage;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>One attempt to give the target all keys of the moving slots, over one connection: the stages from <see cref="Clearing"/> to <see cref="HandingOver"/>. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// One attempt to give the target all keys of the moving slots, over one connection: the stages from <see cref="Clearing"/> to <see cref="HandingOver"/>. Used
+/// only inside the keyspace actor.
+/// </summary>
 internal sealed class TransferAttempt
 {
     private const long HoldMaxMs = 2_000;

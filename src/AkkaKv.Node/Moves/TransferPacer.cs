@@ -42,7 +42,10 @@ internal sealed class TransferPacer(SlotMoveServices host, ExportState state, Ac
     }
 
     /// <summary>Schedules a check of the slot move for a timeout that ends before the next cron. Replaces the previously scheduled check.</summary>
-    /// <remarks>A check that finds the move still waiting schedules the next check. If earlier timers stayed active, every write and every cron would add a timer that repeats while the move waits.</remarks>
+    /// <remarks>
+    /// A check that finds the move still waiting schedules the next check. If earlier timers stayed active, every write and every cron would add a timer that
+    /// repeats while the move waits.
+    /// </remarks>
     public void TickAfter(long delayMs)
     {
         var request = ++_latestTickRequest;

@@ -16,7 +16,8 @@ namespace AkkaKv.Node.Peers;
 /// <param name="rejoin">Holds the node's view of the shards.</param>
 /// <param name="clock">The node's clock.</param>
 internal sealed class NodeAnnouncer(
-    NodeAnnouncement self, LocalRoleMailboxes local, ClusterNodes members, NodeMessenger messenger, ClusterRecordKeeper? memory, RejoinState rejoin, IClock clock)
+    NodeAnnouncement self, LocalRoleMailboxes local, ClusterNodes members, NodeMessenger messenger, ClusterRecordKeeper? memory,
+    RejoinState rejoin, IClock clock)
 {
     /// <summary>How often a node repeats its announcement and its status, in case a message was lost.</summary>
     public static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(1);
@@ -116,7 +117,8 @@ internal sealed class NodeAnnouncer(
         messenger.TellRole(RoleNames.Sentinel, announcement);
         TellSeeds(announcement);
 
-        // A sentinel in this process must know its data node's shard too. The sentinel's answer repeats the slot map, whose first copy may have been sent before this node's actor existed.
+        // A sentinel in this process must know its data node's shard too. The sentinel's answer repeats the slot map, whose first copy may have been sent
+        // before this node's actor existed.
         if (self.ViewDigest is not null && (local.Keyspace ?? local.Router) is not null)
         {
             local.Sentinel?.Post(announcement);

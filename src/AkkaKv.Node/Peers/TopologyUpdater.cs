@@ -14,7 +14,8 @@ namespace AkkaKv.Node.Peers;
 /// <param name="settings">Fetches the settings once there is a slot map; null without a keyspace.</param>
 /// <param name="network">The network, used to compare host names.</param>
 /// <param name="forgotten">Decides when to accept a master with an older epoch.</param>
-internal sealed class TopologyUpdater(NodeAnnouncement self, LocalRoleMailboxes local, ClusterRecordKeeper? memory, RejoinState rejoin, SettingsExchange? settings,
+internal sealed class TopologyUpdater(
+    NodeAnnouncement self, LocalRoleMailboxes local, ClusterRecordKeeper? memory, RejoinState rejoin, SettingsExchange? settings,
     INetwork network, ForgottenFailoverDetector forgotten)
 {
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(5);

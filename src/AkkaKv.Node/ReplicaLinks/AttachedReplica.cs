@@ -27,7 +27,10 @@ internal sealed class AttachedReplica(SharedReplicaLinkState feed, IReplicaMailb
         }
     }
 
-    /// <summary>Sends the new bytes of the replication stream to a replica that clients wait for. If they are few, the socket thread sends them itself, once per event loop iteration.</summary>
+    /// <summary>
+    /// Sends the new bytes of the replication stream to a replica that clients wait for. If they are few, the socket thread sends them itself, once per event
+    /// loop iteration.
+    /// </summary>
     public void SendSoon(INetwork network, long endOffset)
     {
         if (feed.Cursor is not { } cursor || endOffset - cursor.Offset > SentHereBytesMax)

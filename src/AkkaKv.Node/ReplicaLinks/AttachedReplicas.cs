@@ -12,7 +12,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>The replicas attached to this node: their handshakes, the decisions on their PSYNCs, and the actors that feed them. Everything runs inside the keyspace actor.</summary>
+/// <summary>
+/// The replicas attached to this node: their handshakes, the decisions on their PSYNCs, and the actors that feed them. Everything runs inside the keyspace
+/// actor.
+/// </summary>
 internal sealed class AttachedReplicas
 {
     private const long ObserverBatchBytes = 256 * 1024;
@@ -307,7 +310,10 @@ internal sealed class AttachedReplicas
         Wake(observers: false);
     }
 
-    /// <summary>Wakes the observers of the replication stream when due. They need the stream only at a checkpoint. In between it is sent in large chunks, which spares the master a send after each keyspace message.</summary>
+    /// <summary>
+    /// Wakes the observers of the replication stream when due. They need the stream only at a checkpoint. In between it is sent in large chunks, which spares
+    /// the master a send after each keyspace message.
+    /// </summary>
     public void WakeObservers()
     {
         _observersWoken = (_history.Offset, Now);

@@ -5,7 +5,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>The keyspace's side of the link to the master: which master is followed, and what happens to data and history when the link changes. Everything runs inside the keyspace actor, except <see cref="PublishView"/> and <see cref="BeginLoad"/>.</summary>
+/// <summary>
+/// The keyspace's side of the link to the master: which master is followed, and what happens to data and history when the link changes. Everything runs inside
+/// the keyspace actor, except <see cref="PublishView"/> and <see cref="BeginLoad"/>.
+/// </summary>
 internal sealed class FollowedMaster
 {
     private readonly ReplicationContext _context;

@@ -5,7 +5,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>The full resynchronisations of the attached replicas: hosts <see cref="FullSyncQueue"/> inside the keyspace actor, takes the snapshots and hands their pieces to the actors of the replicas.</summary>
+/// <summary>
+/// The full resynchronisations of the attached replicas: hosts <see cref="FullSyncQueue"/> inside the keyspace actor, takes the snapshots and hands their
+/// pieces to the actors of the replicas.
+/// </summary>
 internal sealed class FullSyncCoordinator(
     ReplicationContext context, AttachedReplicas replicas, ReplicationHistory history, FullSyncSettings settings, Func<int> streamDatabase)
 {
@@ -25,7 +28,10 @@ internal sealed class FullSyncCoordinator(
 
     private long Now => context.MonotonicMs;
 
-    /// <summary>Queues a replica for a full resynchronisation. It gets a snapshot of its own if it needs the length in advance (it does not support the EOF marker) or wants only a part of the data.</summary>
+    /// <summary>
+    /// Queues a replica for a full resynchronisation. It gets a snapshot of its own if it needs the length in advance (it does not support the EOF marker) or
+    /// wants only a part of the data.
+    /// </summary>
     public void Ask(SharedReplicaLinkState feed)
     {
         var handshake = feed.Session.Handshake;

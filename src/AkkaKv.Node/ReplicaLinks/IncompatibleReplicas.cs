@@ -4,7 +4,11 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Remembers the replicas that were disconnected because they cannot store a key, and decides what they get when they reconnect. They never get a partial resynchronisation, which would contain the same command. They get an error while the key exists, and then at most one snapshot per minute. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// Remembers the replicas that were disconnected because they cannot store a key, and decides what they get when they reconnect. They never get a partial
+/// resynchronisation, which would contain the same command. They get an error while the key exists, and then at most one snapshot per minute. Used only inside
+/// the keyspace actor.
+/// </summary>
 /// <remarks>Forgetting an incompatible replica is safe: the replica is then disconnected at the same offset again.</remarks>
 internal sealed class IncompatibleReplicas(ReplicationContext context, ReplicationHistory history)
 {
@@ -33,7 +37,10 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
             "Replica {0} is disconnected: {1}. It needs a full resynchronisation, and gets one when it can hold every key", feed.Name, obstacle.Reason);
     }
 
-    /// <summary>Logs that a Redis replica could not be probed for the commands that it supports. A refused replica reconnects every second, so this is logged only as often as its refusal.</summary>
+    /// <summary>
+    /// Logs that a Redis replica could not be probed for the commands that it supports. A refused replica reconnects every second, so this is logged only as
+    /// often as its refusal.
+    /// </summary>
     public void LogAssumedDialect(SharedReplicaLinkState feed)
     {
         if (_incidents.TryGetValue((feed.Name, feed.Dialect), out var incident) && Now - incident.SaidAtMs < LineIntervalMs)
@@ -99,7 +106,10 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
             : null;
     }
 
-    /// <summary>Finds a key that the replica's server version cannot store. Hashes with expiring fields are indexed. Stream keys are not, so only a snapshot finds them, and only the last one found is rechecked here.</summary>
+    /// <summary>
+    /// Finds a key that the replica's server version cannot store. Hashes with expiring fields are indexed. Stream keys are not, so only a snapshot finds them,
+    /// and only the last one found is rechecked here.
+    /// </summary>
     private IncompatibleKey? FindObstacle(Dialect dialect, IncompatibleKey? last)
     {
         if (IncompatibleKey.OfIndexes(context.Engine.Indexes.GetDefinitionRequests()) is { } definition)

@@ -8,7 +8,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>How this node connects to a master and introduces itself there. Used only inside the keyspace actor, except <see cref="OutgoingTls"/> and <see cref="Credentials"/>.</summary>
+/// <summary>
+/// How this node connects to a master and introduces itself there. Used only inside the keyspace actor, except <see cref="OutgoingTls"/> and
+/// <see cref="Credentials"/>.
+/// </summary>
 internal sealed class MasterConnectOptions(NodeSettings settings, ServerSettings inForce, TlsContext tls, ClusterIdGuard guard, IRandomSource random)
 {
     private GatewaySettings _gateway = settings.Gateway;

@@ -4,7 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Recognises, one argument at a time, the commands and options that Redis 8 and Valkey propagate and that a replica's server version lacks. We never propagate them, but a node that follows such a server passes its replication stream on, and cannot rewrite it because the offsets must stay the same.</summary>
+/// <summary>
+/// Recognises, one argument at a time, the commands and options that Redis 8 and Valkey propagate and that a replica's server version lacks. We never propagate
+/// them, but a node that follows such a server passes its replication stream on, and cannot rewrite it because the offsets must stay the same.
+/// </summary>
 internal sealed class NewerSyntaxDetector(Dialect dialect)
 {
     /// <summary>The length to which words are cut. It is longer than every command name and option, so a cut word matches none.</summary>

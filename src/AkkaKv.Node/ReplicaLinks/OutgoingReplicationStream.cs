@@ -3,9 +3,13 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Maintains a node's replication stream apart from writes: pings, requests for confirmations, a new history after a divergence, and the shutdown. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// Maintains a node's replication stream apart from writes: pings, requests for confirmations, a new history after a divergence, and the shutdown. Used only
+/// inside the keyspace actor.
+/// </summary>
 internal sealed class OutgoingReplicationStream(
-    ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, ShardQuorum quorum, ReplicationStreamMaintenance upkeep)
+    ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, ShardQuorum quorum,
+    ReplicationStreamMaintenance upkeep)
 {
     private const long CronPeriodMs = 1000;
 

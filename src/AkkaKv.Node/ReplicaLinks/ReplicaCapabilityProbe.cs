@@ -45,7 +45,10 @@ internal static class ReplicaCapabilityProbe
         _ => null,
     };
 
-    /// <summary>The commands and data types assumed for a Redis that could not be probed. No version implies modules, so none are assumed. Only 8.8, if assumed, has vector sets.</summary>
+    /// <summary>
+    /// The commands and data types assumed for a Redis that could not be probed. No version implies modules, so none are assumed. Only 8.8, if assumed, has
+    /// vector sets.
+    /// </summary>
     public static Dialect Guess(ReplicaHandshake handshake, bool assumeNewest)
     {
         if (assumeNewest)
@@ -56,7 +59,10 @@ internal static class ReplicaCapabilityProbe
         return handshake.OffersRdbChannel ? Dialect.Redis74 : Dialect.Redis70;
     }
 
-    /// <summary>Probes a Redis for the commands and data types that it supports. <paramref name="answered"/> is called on any thread, with null if there is no usable answer.</summary>
+    /// <summary>
+    /// Probes a Redis for the commands and data types that it supports. <paramref name="answered"/> is called on any thread, with null if there is no usable
+    /// answer.
+    /// </summary>
     public static void Ask(Machine machine, string host, int port, TlsContext? tls, Action<Dialect?> answered)
     {
         var request = RespRequest.Of(new ConnectRequest(host, port, tls) { Timeout = Timeout }, Timeout, Questions) with

@@ -15,7 +15,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Replication as the engine and the data node see it. It builds the replication components, passes each call to the right one, and fixes the order in which they run for each keyspace message. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// Replication as the engine and the data node see it. It builds the replication components, passes each call to the right one, and fixes the order in which
+/// they run for each keyspace message. Used only inside the keyspace actor.
+/// </summary>
 internal sealed class ReplicationController : IReplicationControl, IReplicationStream, IQuorumHost
 {
     private readonly ReplicationContext _context;

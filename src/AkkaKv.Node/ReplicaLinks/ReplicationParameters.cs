@@ -6,7 +6,8 @@ namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>Applies CONFIG SET to the parts of replication. Used only inside the keyspace actor.</summary>
 internal sealed class ReplicationParameters(
-    ReplicationHistory history, ReplicationStreamMaintenance upkeep, AttachedReplicas replicas, FollowedMaster master, MasterConnectOptions access, ShardQuorum quorum)
+    ReplicationHistory history, ReplicationStreamMaintenance upkeep, AttachedReplicas replicas, FollowedMaster master, MasterConnectOptions access,
+    ShardQuorum quorum)
 {
     /// <summary>Registers the CONFIG SET handlers of the replication settings.</summary>
     public void AddEffects(SettingEffects effects)

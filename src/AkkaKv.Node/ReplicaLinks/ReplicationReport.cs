@@ -16,7 +16,8 @@ internal static class ReplicationReport
     /// <param name="failover">The state of a planned failover.</param>
     /// <param name="now">The current monotonic time in milliseconds.</param>
     public static ReplicationFacts Create(
-        ReplicationHistory history, AttachedReplicas replicas, MasterLinkStatus? master, bool mayDiffer, WriteFence? fence, PlannedFailoverState failover, long now)
+        ReplicationHistory history, AttachedReplicas replicas, MasterLinkStatus? master, bool mayDiffer, WriteFence? fence,
+        PlannedFailoverState failover, long now)
     {
         var place = ReplicationHistoryView.Of(history);
         return new ReplicationFacts

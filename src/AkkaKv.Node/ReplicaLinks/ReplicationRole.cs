@@ -127,7 +127,10 @@ internal sealed class ReplicationRole(
         listener.StatusChanged();
     }
 
-    /// <summary>Makes the engine recheck its blocked clients after the current keyspace message. It cannot do so within a command, because those clients execute commands.</summary>
+    /// <summary>
+    /// Makes the engine recheck its blocked clients after the current keyspace message. It cannot do so within a command, because those clients execute
+    /// commands.
+    /// </summary>
     public void NoteChange() => _hasChanged = true;
 
     /// <summary>Whether <see cref="NoteChange"/> has asked for a recheck of the blocked clients since the last call.</summary>

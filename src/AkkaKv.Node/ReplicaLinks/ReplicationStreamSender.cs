@@ -268,7 +268,8 @@ internal sealed class ReplicationStreamSender
 
     private void AskForPiece()
     {
-        // Yield here, where no client waits for this thread. Otherwise the system would preempt the thread in the middle of a snapshot piece, inside the keyspace actor, and every client would wait for milliseconds.
+        // Yield here, where no client waits for this thread. Otherwise the system would preempt the thread in the middle of a snapshot piece, inside the
+        // keyspace actor, and every client would wait for milliseconds.
         _actor.YieldProcessor();
         _awaitsPiece = true;
         _keyspace.Post(new ReplicaKeyspaceWork.SnapshotChunkRequest(_replicas, _feed));

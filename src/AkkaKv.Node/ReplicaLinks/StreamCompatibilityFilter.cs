@@ -5,7 +5,11 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Reads the replication stream on its way to a replica of an older server version, and finds the first command that the replica would not understand. Such a replica skips the command and still confirms its offset, so it must never get that command. Runs on the replica's actor; a replica that understands everything has no filter.</summary>
+/// <summary>
+/// Reads the replication stream on its way to a replica of an older server version, and finds the first command that the replica would not understand. Such a
+/// replica skips the command and still confirms its offset, so it must never get that command. Runs on the replica's actor; a replica that understands
+/// everything has no filter.
+/// </summary>
 /// <remarks>
 /// The filter holds no bytes back. A command is judged before its last byte, and a replica executes neither an incomplete command nor an incomplete
 /// transaction, so the link may be cut inside either.

@@ -199,7 +199,9 @@ internal sealed class RouterLoopHost : IRouterHost
         }
     }
 
-    /// <summary>Holds the router loop's lock. On disposal the loop is flushed; on a socket thread, only after all events of the current event loop iteration.</summary>
+    /// <summary>
+    /// Holds the router loop's lock. On disposal the loop is flushed; on a socket thread, only after all events of the current event loop iteration.
+    /// </summary>
     public readonly struct LoopLockScope(RouterLoopHost host) : IDisposable
     {
         /// <inheritdoc/>

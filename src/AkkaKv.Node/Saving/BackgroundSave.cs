@@ -4,7 +4,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>One BGSAVE. It serialises pieces of the RDB inside the keyspace actor, between requests, and another thread writes them. It posts itself to the keyspace to continue.</summary>
+/// <summary>
+/// One BGSAVE. It serialises pieces of the RDB inside the keyspace actor, between requests, and another thread writes them. It posts itself to the keyspace to
+/// continue.
+/// </summary>
 internal sealed class BackgroundSave : IKeyspaceWork
 {
     private readonly SnapshotDump _dump;

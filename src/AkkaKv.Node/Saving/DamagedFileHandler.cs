@@ -3,7 +3,11 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>Handles damaged data files at the start of a node. If the other quorum members prove that they have every acknowledged write, the node moves its files aside and starts as if it had a new disk: it neither counts towards a majority nor becomes master until it has resynchronised. Otherwise the files stay and the node does not start. Runs outside the keyspace.</summary>
+/// <summary>
+/// Handles damaged data files at the start of a node. If the other quorum members prove that they have every acknowledged write, the node moves its files aside
+/// and starts as if it had a new disk: it neither counts towards a majority nor becomes master until it has resynchronised. Otherwise the files stay and the
+/// node does not start. Runs outside the keyspace.
+/// </summary>
 /// <param name="machine">The node's clock, disk and network.</param>
 /// <param name="files">The node's data files.</param>
 /// <param name="quorum">The node's name and the members; null: the shard has no quorum.</param>

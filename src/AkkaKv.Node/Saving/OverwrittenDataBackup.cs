@@ -4,7 +4,9 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>Keeps a copy of a node's data before a full resynchronisation from a master that may lack some of that data. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// Keeps a copy of a node's data before a full resynchronisation from a master that may lack some of that data. Used only inside the keyspace actor.
+/// </summary>
 internal static class OverwrittenDataBackup
 {
     /// <summary>Keeps the files aside, with a new snapshot if no append-only file has the data. Returns what went wrong, or null.</summary>

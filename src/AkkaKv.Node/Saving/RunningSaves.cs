@@ -1,6 +1,8 @@
 namespace AkkaKv.Node.Saving;
 
-/// <summary>A node's background saves: BGSAVE and the AOF rewrite. As in Redis, neither begins while the other runs. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// A node's background saves: BGSAVE and the AOF rewrite. As in Redis, neither begins while the other runs. Used only inside the keyspace actor.
+/// </summary>
 internal sealed class RunningSaves
 {
     /// <summary>The running background save to the RDB file, or null.</summary>

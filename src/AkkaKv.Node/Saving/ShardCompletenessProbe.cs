@@ -3,7 +3,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>Repeatedly asks the other quorum members and the current master, until their answers prove that the shard has every acknowledged write (<see cref="ShardCompletenessCheck"/>) or the wait times out.</summary>
+/// <summary>
+/// Repeatedly asks the other quorum members and the current master, until their answers prove that the shard has every acknowledged write
+/// (<see cref="ShardCompletenessCheck"/>) or the wait times out.
+/// </summary>
 /// <param name="machine">The node's clock, timers and network.</param>
 /// <param name="own">The node's name and the members.</param>
 /// <param name="shard">Returns the current facts about the shard, on any thread.</param>

@@ -12,7 +12,11 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>Loads a node's files before it serves. The data go into a separate store; the node then adopts them with their replication history, and only then follows its master. A file that cannot be loaded aborts the start, unless <see cref="DamagedFileHandler"/> moves it aside. A shutdown cancels the load. Everything but the loading runs inside the keyspace actor.</summary>
+/// <summary>
+/// Loads a node's files before it serves. The data go into a separate store; the node then adopts them with their replication history, and only then follows
+/// its master. A file that cannot be loaded aborts the start, unless <see cref="DamagedFileHandler"/> moves it aside. A shutdown cancels the load. Everything
+/// but the loading runs inside the keyspace actor.
+/// </summary>
 /// <param name="context">The data node's services for saving and loading.</param>
 /// <param name="persistence">The node's RDB file.</param>
 /// <param name="aof">The node's append-only file.</param>

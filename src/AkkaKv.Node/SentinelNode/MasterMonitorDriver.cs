@@ -15,7 +15,8 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="slotMap">Returns the version of the last slot map that the sentinel accepted.</param>
 /// <param name="turns">The actor's timers.</param>
 /// <param name="clock">The sentinel's clock.</param>
-internal sealed class MasterMonitorDriver(MasterMonitor monitor, MonitorLinks links, IMailbox sentinel, Func<long> slotMap, IActorWorkScheduler turns, IClock clock)
+internal sealed class MasterMonitorDriver(
+    MasterMonitor monitor, MonitorLinks links, IMailbox sentinel, Func<long> slotMap, IActorWorkScheduler turns, IClock clock)
 {
     /// <summary>
     /// How long all of a monitor's effects wait for the disk. After that, the effects that reveal no unsaved state go ahead: a full disk must not make a master

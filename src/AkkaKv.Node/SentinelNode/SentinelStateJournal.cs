@@ -4,7 +4,11 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>The in-memory copy of the sentinel's state file. Changes are batched and written on another thread, because lease requests of all shards pass through the sentinel's mailbox and must not wait for an fsync. A change is reported as durable only after the write that contains it has returned. Used only inside the sentinel actor.</summary>
+/// <summary>
+/// The in-memory copy of the sentinel's state file. Changes are batched and written on another thread, because lease requests of all shards pass through the
+/// sentinel's mailbox and must not wait for an fsync. A change is reported as durable only after the write that contains it has returned. Used only inside the
+/// sentinel actor.
+/// </summary>
 internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfFile? confFile, SentinelState state, IWorkers workers, ILog log)
 {
     private readonly List<Action> _whenDurable = [];

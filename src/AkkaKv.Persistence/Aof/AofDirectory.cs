@@ -9,7 +9,9 @@ public enum RewriteKind
     /// <summary>Commands executed during the rewrite go to an increment that is in the manifest.</summary>
     Continued,
 
-    /// <summary>Commands executed during the rewrite go to a file that is in no manifest yet, because the existing files do not lead to the current data.</summary>
+    /// <summary>
+    /// Commands executed during the rewrite go to a file that is in no manifest yet, because the existing files do not lead to the current data.
+    /// </summary>
     Fresh,
 
     /// <summary>Commands executed during the rewrite are not logged, because <c>appendonly</c> is off.</summary>
@@ -101,7 +103,11 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    /// <summary>Begins a new increment file for the command log that has been writing the last one. On failure the last increment does not change. On a slow disk, this call may arrive after that log was closed and a new base file was begun. The call then fails, because the old log's commands must not follow the new base.</summary>
+    /// <summary>
+    /// Begins a new increment file for the command log that has been writing the last one. On failure the last increment does not change. On a slow disk, this
+    /// call may arrive after that log was closed and a new base file was begun. The call then fails, because the old log's commands must not follow the new
+    /// base.
+    /// </summary>
     /// <param name="last">The increment file that the caller has been appending to.</param>
     /// <exception cref="IOException">The disk is full or broken, or <paramref name="last"/> is no longer the manifest's last increment.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
@@ -118,7 +124,9 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    /// <summary>Creates an increment file for the commands that follow a base file which is not written yet. <see cref="Complete"/> adds both files to the manifest.</summary>
+    /// <summary>
+    /// Creates an increment file for the commands that follow a base file which is not written yet. <see cref="Complete"/> adds both files to the manifest.
+    /// </summary>
     /// <exception cref="IOException">The disk is full, or broken.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public IAofFile BeginFresh()

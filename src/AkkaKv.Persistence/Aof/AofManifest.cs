@@ -57,7 +57,10 @@ public sealed record AofManifest
     /// <summary>Returns a manifest with a new base and no increment. All existing files become history.</summary>
     public AofManifest WithBaseOnly(AofFileNames names) => WithBase(names, []);
 
-    /// <summary>Returns the manifest to use after writing <paramref name="failed"/> has failed but may have reached the disk. Files that only the failed manifest lists are marked obsolete, and its sequence numbers are not reused.</summary>
+    /// <summary>
+    /// Returns the manifest to use after writing <paramref name="failed"/> has failed but may have reached the disk. Files that only the failed manifest lists
+    /// are marked obsolete, and its sequence numbers are not reused.
+    /// </summary>
     public AofManifest Abandoning(AofManifest failed) => this with
     {
         History = [.. History, .. failed.Loaded.Except(Loaded).Select(file => file with { Kind = AofFileKind.History })],

@@ -3,7 +3,10 @@ using System.Text;
 
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>The replication position of the data, stored in the append-only file as a line that begins with #, which other servers skip. In a shard with a quorum, such a line follows each batch of commands, so that a killed node knows its offset after the restart.</summary>
+/// <summary>
+/// The replication position of the data, stored in the append-only file as a line that begins with #, which other servers skip. In a shard with a quorum, such
+/// a line follows each batch of commands, so that a killed node knows its offset after the restart.
+/// </summary>
 /// <param name="History">The replication id, 40 hexadecimal digits.</param>
 /// <param name="Offset">The replication offset.</param>
 /// <param name="Database">The database that the replication stream has selected.</param>

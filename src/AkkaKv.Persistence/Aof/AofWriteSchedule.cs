@@ -50,7 +50,9 @@ public sealed class AofWriteSchedule
     /// <param name="nowMs">The current monotonic time in milliseconds.</param>
     /// <param name="waitingBytes">The number of bytes that wait to be written to the file.</param>
     /// <param name="hasUnsynced">Whether bytes have been written to the file but not yet fsynced.</param>
-    /// <param name="isUrgent">Whether everything must be fsynced as soon as possible, for example because a flush or another request to the writer is pending.</param>
+    /// <param name="isUrgent">
+    /// Whether everything must be fsynced as soon as possible, for example because a flush or another request to the writer is pending.
+    /// </param>
     /// <param name="waitMs">With <see cref="AofStep.Wait"/>, the longest wait; -1: until new bytes arrive.</param>
     public AofStep Next(long nowMs, long waitingBytes, bool hasUnsynced, bool isUrgent, out long waitMs)
     {

@@ -5,7 +5,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Persistence.Files;
 
-/// <summary>The data files of a node as one set, which can be preserved before it is overwritten. A preserved set has the layout of a node's directory, so a server can be started on a copy of it.</summary>
+/// <summary>
+/// The data files of a node as one set, which can be preserved before it is overwritten. A preserved set has the layout of a node's directory, so a server can
+/// be started on a copy of it.
+/// </summary>
 /// <param name="disk">The disk that holds the data files.</param>
 /// <param name="nodeDirectory">The node's directory.</param>
 /// <param name="rdbPath">The path of the node's RDB file.</param>
@@ -29,7 +32,10 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
     /// </summary>
     /// <param name="reason">Why the data files are preserved; the text is stored with them.</param>
     /// <param name="now">The current time, after which the new directory is named.</param>
-    /// <param name="keepsAppending">Whether commands will still be appended to the last increment file. If so, that file is copied instead of linked, so that the preserved set does not change.</param>
+    /// <param name="keepsAppending">
+    /// Whether commands will still be appended to the last increment file. If so, that file is copied instead of linked, so that the preserved set does not
+    /// change.
+    /// </param>
     /// <exception cref="IOException">The files could not be kept. The node's own files are untouched.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public string? Keep(string reason, DateTimeOffset now, bool keepsAppending)

@@ -6,7 +6,9 @@ using AkkaKv.Platform;
 namespace AkkaKv.Persistence.Files;
 
 /// <summary>Reads an RDB file into memory and rewrites it in the format of another kind or version of server.</summary>
-/// <remarks>The converted file has no replication id or offset: the other server stores the data differently, so it must not resume our replication stream from it.</remarks>
+/// <remarks>
+/// The converted file has no replication id or offset: the other server stores the data differently, so it must not resume our replication stream from it.
+/// </remarks>
 /// <param name="disk">The disk that holds the source and target files.</param>
 /// <param name="clock">Supplies the creation time of the converted file.</param>
 /// <param name="workers">The worker threads that free the loaded data.</param>
@@ -18,7 +20,10 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
     /// <summary>Whether search indexes and other data of a search module are left out. Otherwise a file with them is refused.</summary>
     public bool DropsIndexes { get; init; }
 
-    /// <summary>Converts an RDB file. Returns null on success, or the reason for the failure. The target is written only if it does not exist and the receiving server supports every key.</summary>
+    /// <summary>
+    /// Converts an RDB file. Returns null on success, or the reason for the failure. The target is written only if it does not exist and the receiving server
+    /// supports every key.
+    /// </summary>
     /// <param name="source">The path of the RDB file to convert.</param>
     /// <param name="target">The new RDB file, or the new directory of an append-only file.</param>
     /// <param name="dialect">The kind of server that will load the converted file.</param>

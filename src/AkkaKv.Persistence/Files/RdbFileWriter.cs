@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence.Files;
 
-/// <summary>Writes an RDB file on a worker thread, from chunks that the keyspace thread produces. The queue is bounded: when the disk is too slow, the keyspace thread stops producing chunks.</summary>
+/// <summary>
+/// Writes an RDB file on a worker thread, from chunks that the keyspace thread produces. The queue is bounded: when the disk is too slow, the keyspace thread
+/// stops producing chunks.
+/// </summary>
 /// <param name="workers">Runs the writer on a worker thread.</param>
 /// <param name="file">The RDB file to write.</param>
 /// <param name="wantMore">Called on the worker when the queue has room again, after <see cref="Add"/> has found it full.</param>

@@ -7,7 +7,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence.Files;
 
-/// <summary>Writes selected keys of a snapshot, in chunks, as commands that recreate them on another server. Like <see cref="SnapshotDump"/> it runs on the keyspace thread, and requests are executed between chunks.</summary>
+/// <summary>
+/// Writes selected keys of a snapshot, in chunks, as commands that recreate them on another server. Like <see cref="SnapshotDump"/> it runs on the keyspace
+/// thread, and requests are executed between chunks.
+/// </summary>
 /// <param name="snapshot">A point-in-time snapshot of all keys.</param>
 /// <param name="isWanted">Selects the keys to write.</param>
 /// <param name="nowMs">The time in Unix milliseconds. Keys that had expired by then are left out.</param>

@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Persistence.Files;
 
-/// <summary>Writes a snapshot of the keyspace as an RDB, in chunks, for a full resynchronisation or for a file. It runs on the keyspace thread, and requests are executed between chunks.</summary>
+/// <summary>
+/// Writes a snapshot of the keyspace as an RDB, in chunks, for a full resynchronisation or for a file. It runs on the keyspace thread, and requests are
+/// executed between chunks.
+/// </summary>
 public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, RdbFormat format, IClock clock, IWorkers workers)
 {
     /// <summary>How long writing one piece of the RDB may block the keyspace; one very long value may take longer.</summary>

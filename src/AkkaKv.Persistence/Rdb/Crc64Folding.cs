@@ -29,7 +29,9 @@ internal static class Crc64Folding
 
     public static bool IsSupported => Pclmulqdq.IsSupported;
 
-    /// <summary>Continues <paramref name="crc"/> over the complete 64-byte groups of <paramref name="data"/>, which must be at least <see cref="LengthMin"/> bytes long.</summary>
+    /// <summary>
+    /// Continues <paramref name="crc"/> over the complete 64-byte groups of <paramref name="data"/>, which must be at least <see cref="LengthMin"/> bytes long.
+    /// </summary>
     /// <returns>The number of bytes consumed.</returns>
     public static int Append(ref ulong crc, ReadOnlySpan<byte> data)
     {

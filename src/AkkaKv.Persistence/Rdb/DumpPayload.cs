@@ -6,7 +6,9 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>The serialized value that DUMP returns and RESTORE accepts: value type, value, format version (16 bits, little-endian), checksum of all that (64 bits).</summary>
+/// <summary>
+/// The serialized value that DUMP returns and RESTORE accepts: value type, value, format version (16 bits, little-endian), checksum of all that (64 bits).
+/// </summary>
 public static class DumpPayload
 {
     private const int FooterSize = sizeof(ushort) + sizeof(ulong);

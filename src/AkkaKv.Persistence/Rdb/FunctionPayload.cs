@@ -3,7 +3,10 @@ using System.Buffers.Binary;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>The serialized function libraries that FUNCTION DUMP returns and FUNCTION RESTORE accepts: their RDB records, format version (16 bits, little-endian), checksum of all that (64 bits).</summary>
+/// <summary>
+/// The serialized function libraries that FUNCTION DUMP returns and FUNCTION RESTORE accepts: their RDB records, format version (16 bits, little-endian),
+/// checksum of all that (64 bits).
+/// </summary>
 public static class FunctionPayload
 {
     private const int FooterSize = sizeof(ushort) + sizeof(ulong);

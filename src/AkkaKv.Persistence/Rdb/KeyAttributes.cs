@@ -37,7 +37,9 @@ public sealed class KeyAttributes
     /// <summary>Gives the keys of a database their attributes; keys that are missing are skipped. False: the batch is malformed.</summary>
     /// <param name="batch">A message for which <see cref="IsBatch"/> holds.</param>
     /// <param name="database">The database that holds the batch's keys.</param>
-    /// <param name="adoptClock">Converts the source node's access clock into this node's. The second argument says whether that clock is an LFU counter.</param>
+    /// <param name="adoptClock">
+    /// Converts the source node's access clock into this node's. The second argument says whether that clock is an LFU counter.
+    /// </param>
     public static bool TryApply(ReadOnlySpan<byte> batch, Database database, Func<uint, bool, uint> adoptClock)
     {
         for (var rest = batch[Signature.Length..]; !rest.IsEmpty;)

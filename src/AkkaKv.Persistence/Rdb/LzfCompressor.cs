@@ -2,7 +2,10 @@ using System.Buffers.Binary;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Compresses in the LZF format (see <see cref="Lzf"/>). It looks up where the next three bytes last occurred in a hash table, and encodes the longest match from there. The table is kept between calls.</summary>
+/// <summary>
+/// Compresses in the LZF format (see <see cref="Lzf"/>). It looks up where the next three bytes last occurred in a hash table, and encodes the longest match
+/// from there. The table is kept between calls.
+/// </summary>
 internal sealed class LzfCompressor
 {
     private const int TableBits = 14;

@@ -22,7 +22,10 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
     /// <summary>The name of the RDB's auxiliary field that lists the <see cref="QuorumMembers"/>, separated by commas.</summary>
     internal static ReadOnlySpan<byte> QuorumMembersName => "akkakv-quorum-members"u8;
 
-    /// <summary>In a snapshot for replicas, the members of the shard's quorum; otherwise empty. A replica needs them here, because it does not receive the earlier membership changes in the replication stream.</summary>
+    /// <summary>
+    /// In a snapshot for replicas, the members of the shard's quorum; otherwise empty. A replica needs them here, because it does not receive the earlier
+    /// membership changes in the replication stream.
+    /// </summary>
     public IReadOnlyList<string> QuorumMembers { get; init; } = [];
 
     /// <summary>The texts of the server's libraries of functions.</summary>

@@ -4,7 +4,10 @@ using AkkaKv.Persistence.Rdb.Packed;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Reads RDB values of the supported types, as Redis 3.2 to 8.8 and Valkey up to 9.1 write them, and passes them to the sink. A collection is read one unit at a time, so that only an incomplete unit must be buffered. A unit is the header (key, type and count), an element or a node.</summary>
+/// <summary>
+/// Reads RDB values of the supported types, as Redis 3.2 to 8.8 and Valkey up to 9.1 write them, and passes them to the sink. A collection is read one unit at
+/// a time, so that only an incomplete unit must be buffered. A unit is the header (key, type and count), an element or a node.
+/// </summary>
 /// <remarks>
 /// A method that returns false has not called the sink, and must be called again with more bytes. Damaged input throws <see cref="RdbRefusedException"/>.
 /// </remarks>

@@ -60,7 +60,10 @@ public sealed class StoreRdbWriter
     /// <summary>The number of RDB bytes written so far.</summary>
     public long Written => _writer.Written;
 
-    /// <summary>Writes until at least <paramref name="bytes"/> more bytes are in the buffer, about a thousand snapshot steps are done, or the RDB is finished. Returns <see cref="IsFinished"/>. A value is written whole, unless the snapshot splits it into parts.</summary>
+    /// <summary>
+    /// Writes until at least <paramref name="bytes"/> more bytes are in the buffer, about a thousand snapshot steps are done, or the RDB is finished. Returns
+    /// <see cref="IsFinished"/>. A value is written whole, unless the snapshot splits it into parts.
+    /// </summary>
     public bool Continue(long bytes)
     {
         var enough = _writer.Written + bytes;

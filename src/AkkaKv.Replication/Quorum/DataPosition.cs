@@ -4,7 +4,9 @@ namespace AkkaKv.Replication;
 /// A node's position in its shard's history. A later epoch is always newer, whatever the offsets, because an earlier master may have written data that no other
 /// node received.
 /// </summary>
-/// <param name="Epoch">The epoch that a master last announced in the node's replication history (<see cref="QuorumEpochMarker.Epoch"/>); 0 if there is none.</param>
+/// <param name="Epoch">
+/// The epoch that a master last announced in the node's replication history (<see cref="QuorumEpochMarker.Epoch"/>); 0 if there is none.
+/// </param>
 /// <param name="Offset">The replication offset.</param>
 public readonly record struct DataPosition(long Epoch, long Offset) : IComparable<DataPosition>
 {

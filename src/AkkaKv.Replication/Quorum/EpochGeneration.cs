@@ -1,6 +1,9 @@
 namespace AkkaKv.Replication;
 
-/// <summary>Master epochs are divided into fixed ranges, called generations. The sentinels jump to the next range only when a user accepts a loss of data, so an epoch of a later generation proves that consent to every node that sees it, however late. Sentinels that merely lost their state grant no such epoch.</summary>
+/// <summary>
+/// Master epochs are divided into fixed ranges, called generations. The sentinels jump to the next range only when a user accepts a loss of data, so an epoch
+/// of a later generation proves that consent to every node that sees it, however late. Sentinels that merely lost their state grant no such epoch.
+/// </summary>
 public static class EpochGeneration
 {
     /// <summary>The number of epochs in a generation, the range that ends when a user accepts a data loss. The sentinels use the same number.</summary>

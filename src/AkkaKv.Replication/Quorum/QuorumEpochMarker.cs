@@ -6,10 +6,17 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Replication;
 
-/// <summary>A record in the replication stream with which a master announces its epoch and the quorum's members, and asserts that its history up to here has every write that the shard ever acknowledged. It is encoded as a capability that other servers ignore (<c>REPLCONF capa quorum:…</c>), so real Redis replicas may be attached.</summary>
+/// <summary>
+/// A record in the replication stream with which a master announces its epoch and the quorum's members, and asserts that its history up to here has every write
+/// that the shard ever acknowledged. It is encoded as a capability that other servers ignore (<c>REPLCONF capa quorum:…</c>), so real Redis replicas may be
+/// attached.
+/// </summary>
 /// <param name="Epoch">The epoch of the master's lease, which orders the masters of the shard.</param>
 /// <param name="Members">The data nodes that are members of the quorum, each as <c>host:port</c>.</param>
-/// <param name="Readmitted">The <see cref="QuorumMemberState.Token"/> of a node that may have lost writes. Its acknowledgements count towards a majority again once it has received this record. Empty if no node is readmitted.</param>
+/// <param name="Readmitted">
+/// The <see cref="QuorumMemberState.Token"/> of a node that may have lost writes. Its acknowledgements count towards a majority again once it has received this
+/// record. Empty if no node is readmitted.
+/// </param>
 public sealed record QuorumEpochMarker(long Epoch, IReadOnlyList<string> Members, string Readmitted = "")
 {
     private static ReadOnlySpan<byte> Prefix => "quorum:"u8;

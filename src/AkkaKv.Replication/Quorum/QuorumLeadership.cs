@@ -6,9 +6,9 @@ namespace AkkaKv.Replication;
 /// <remarks>
 /// A lease with a new epoch guarantees that no other master answers clients now. Every acknowledged write is on some majority of the members, so the master
 /// first collects the members' positions. If a majority that includes the master has no more data than the master, the master has every acknowledged write and
-/// appends a <see cref="QuorumEpochMarker"/> to its stream. Nothing may be appended before the mark, because the node would appear to have more data than it has. A
-/// member's position counts only if the member has seen the lease: this master answered its handshake, and it asked for the stream after that. A position sent
-/// earlier may have been overtaken by writes from the previous master.
+/// appends a <see cref="QuorumEpochMarker"/> to its stream. Nothing may be appended before the mark, because the node would appear to have more data than it
+/// has. A member's position counts only if the member has seen the lease: this master answered its handshake, and it asked for the stream after that. A
+/// position sent earlier may have been overtaken by writes from the previous master.
 /// <para>
 /// A master bootstraps the shard when there are no acknowledged writes to preserve: at the first start, or after a user has accepted a data loss. Then every
 /// member's vote counts, even if it has lost writes, so the master must have the most data of all members that it can reach. A mark on any member proves an
@@ -49,7 +49,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>The epoch of this master's lease; 0 before the first lease.</summary>
     public long Epoch { get; private set; }
 
-    /// <summary>Whether this master has announced its current epoch in the replication stream. It then has every acknowledged write and may execute requests.</summary>
+    /// <summary>
+    /// Whether this master has announced its current epoch in the replication stream. It then has every acknowledged write and may execute requests.
+    /// </summary>
     public bool IsMarked => _markedAt >= 0;
 
     /// <summary>Whether replies may be sent once their writes are committed.</summary>
@@ -58,7 +60,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>Whether the sentinels must still record that the shard has a quorum before the first client is answered.</summary>
     public bool IsToBeEstablished => !_isEstablished && IsMarked && CommittedOffset >= _markedAt;
 
-    /// <summary>The replication offset that a majority of the quorum has reached; -1 until a majority has received the record that announces this master's epoch.</summary>
+    /// <summary>
+    /// The replication offset that a majority of the quorum has reached; -1 until a majority has received the record that announces this master's epoch.
+    /// </summary>
     public long CommittedOffset { get; private set; } = -1;
 
     /// <summary>Whether a majority has reached an offset, and replies that depend on it may be sent.</summary>
@@ -73,14 +77,20 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>Whether a majority of the members has been silent for some seconds, as of the last <see cref="Tick"/>.</summary>
     public bool IsCutOff { get; private set; }
 
-    /// <summary>Whether the sentinels have forgotten an earlier quorum: they know of none, but a member's data have an epoch, and no user has accepted a data loss since.</summary>
+    /// <summary>
+    /// Whether the sentinels have forgotten an earlier quorum: they know of none, but a member's data have an epoch, and no user has accepted a data loss
+    /// since.
+    /// </summary>
     public bool IsPastForgotten => Epoch > 0 && !_hasPast && NewestEpoch > 0 && !EpochGeneration.IsLossAcceptedBetween(NewestEpoch, Epoch);
 
     /// <summary>The minimum epoch to request if the master could lead but its epoch may have been used before; otherwise 0.</summary>
     public long EpochNeeded => !IsMarked && Epoch > 0 && Epoch < EpochMin && IsElected() ? EpochMin : 0;
 
     /// <summary>Whether a new bootstrap of the shard keeps the previous members instead of using the declared ones.</summary>
-    /// <remarks>When the sentinels declare the members, the declared list is only the target of the next membership change. The sentinels keep counting the current members, and reserve nodes only for those.</remarks>
+    /// <remarks>
+    /// When the sentinels declare the members, the declared list is only the target of the next membership change. The sentinels keep counting the current
+    /// members, and reserve nodes only for those.
+    /// </remarks>
     public bool KeepsMembers { get; init; }
 
     /// <summary>The current members of the quorum.</summary>
@@ -162,7 +172,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return true;
     }
 
-    /// <summary>Records the data position of a replica that asks to sync, and counts the replica as a vote for this master if it has no more data than the master.</summary>
+    /// <summary>
+    /// Records the data position of a replica that asks to sync, and counts the replica as a vote for this master if it has no more data than the master.
+    /// </summary>
     /// <param name="handshake">The replica's handshake.</param>
     /// <param name="decision">The kind of resynchronisation that the replica would get.</param>
     /// <param name="offset">This master's replication offset.</param>
@@ -201,7 +213,10 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         }
     }
 
-    /// <summary>Whether a member has more data than this master. Without epochs, offsets may be of unrelated histories: a node with keys outranks an empty one, and keys loaded without an offset (a restored file) are outranked only by data with an epoch.</summary>
+    /// <summary>
+    /// Whether a member has more data than this master. Without epochs, offsets may be of unrelated histories: a node with keys outranks an empty one, and keys
+    /// loaded without an offset (a restored file) are outranked only by data with an epoch.
+    /// </summary>
     private bool HasMore(QuorumMemberHello member, DataPosition own)
     {
         if (member.Position.Epoch > 0 || own.Epoch > 0)
@@ -265,7 +280,10 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         }
     }
 
-    /// <summary>The record announcing this master's epoch and the quorum's members that must be appended to the replication stream now, or null. After appending it, the caller calls <see cref="Marked"/>.</summary>
+    /// <summary>
+    /// The record announcing this master's epoch and the quorum's members that must be appended to the replication stream now, or null. After appending it, the
+    /// caller calls <see cref="Marked"/>.
+    /// </summary>
     public QuorumEpochMarker? NextMark()
     {
         if (Epoch == 0)
@@ -393,12 +411,16 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
             return false;
         }
 
-        // If no member has more data, there is nothing to wait for. This also completes a bootstrap that was interrupted after the master first announced its epoch.
+        // If no member has more data, there is nothing to wait for. This also completes a bootstrap that was interrupted after the master first announced its
+        // epoch.
         var votes = CountVotes(needsWhole: false);
         return votes == Members.Count || (IsBootstrapping && votes >= Majority && _contact.ElapsedMs - _majoritySince >= BootstrapWaitMs);
     }
 
-    /// <summary>Whether to wait for the sentinels to promote a node that has more data. They promote only nodes that a master has announced as quorum members, so unless another node has a later announcement, waiting for a node that is not a member yet would never end.</summary>
+    /// <summary>
+    /// Whether to wait for the sentinels to promote a node that has more data. They promote only nodes that a master has announced as quorum members, so unless
+    /// another node has a later announcement, waiting for a node that is not a member yet would never end.
+    /// </summary>
     private bool IsAwaited(string superior) =>
         IsMember(superior) && (!standing.IsOn || standing.Members.Contains(superior) || !(_contact.ElapsedMs - _majoritySince >= NewcomerWaitMs));
 
@@ -416,7 +438,10 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return count;
     }
 
-    /// <summary>Finds a replica that has caught up, but whose acknowledgements do not count towards a majority until the master readmits it by a record in the replication stream.</summary>
+    /// <summary>
+    /// Finds a replica that has caught up, but whose acknowledgements do not count towards a majority until the master readmits it by a record in the
+    /// replication stream.
+    /// </summary>
     private QuorumFollower? FindNewcomer()
     {
         foreach (var follower in _followers.Values)

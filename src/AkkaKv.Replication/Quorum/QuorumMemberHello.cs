@@ -7,12 +7,17 @@ namespace AkkaKv.Replication;
 /// <param name="Name">The node's name in the list of members: <c>host:port</c>.</param>
 /// <param name="Position">The epoch and offset of the node's data.</param>
 /// <param name="IsWhole">Whether the node has every write that it ever acknowledged; see <see cref="QuorumMemberState.IsWhole"/>.</param>
-/// <param name="Token">A random id of this connection. If the node may have lost writes, the master readmits it to the quorum by writing this id to the replication stream.</param>
+/// <param name="Token">
+/// A random id of this connection. If the node may have lost writes, the master readmits it to the quorum by writing this id to the replication stream.
+/// </param>
 public sealed record QuorumMemberHello(string Name, DataPosition Position, bool IsWhole, string Token)
 {
     private const string Prefix = "quorum-member:";
 
-    /// <summary>Whether the node holds any key. Only a node whose data have no epoch sends it, as the value 2 in the field of <see cref="IsWhole"/>, which older versions read as false.</summary>
+    /// <summary>
+    /// Whether the node holds any key. Only a node whose data have no epoch sends it, as the value 2 in the field of <see cref="IsWhole"/>, which older
+    /// versions read as false.
+    /// </summary>
     public bool HasKeys { get; init; }
 
     private int State => IsWhole ? 1 : HasKeys && Position.Epoch == 0 ? 2 : 0;

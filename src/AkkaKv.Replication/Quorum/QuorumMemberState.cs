@@ -1,7 +1,14 @@
 namespace AkkaKv.Replication;
 
-/// <summary>A data node's state as a quorum member: the epoch and members that a master last announced in its replication history, and whether it still has every write that it confirmed. Only if it has does its vote count when a master determines which node has the most data.</summary>
-/// <remarks>A node may lose confirmed writes when it is killed without an append-only file, or when its data are replaced by those of a server that is not proven complete. Its vote counts again when a master names it in a <see cref="QuorumEpochMarker"/> (a record in the replication stream) appended after the node attached. An older record, which the replica reads from the backlog, proves nothing about later losses.</remarks>
+/// <summary>
+/// A data node's state as a quorum member: the epoch and members that a master last announced in its replication history, and whether it still has every write
+/// that it confirmed. Only if it has does its vote count when a master determines which node has the most data.
+/// </summary>
+/// <remarks>
+/// A node may lose confirmed writes when it is killed without an append-only file, or when its data are replaced by those of a server that is not proven
+/// complete. Its vote counts again when a master names it in a <see cref="QuorumEpochMarker"/> (a record in the replication stream) appended after the node
+/// attached. An older record, which the replica reads from the backlog, proves nothing about later losses.
+/// </remarks>
 public sealed class QuorumMemberState(string name)
 {
     private long _offsetMax = long.MaxValue;
@@ -18,7 +25,10 @@ public sealed class QuorumMemberState(string name)
     /// <summary>Whether the node has every write that it ever confirmed.</summary>
     public bool IsWhole { get; private set; }
 
-    /// <summary>A random id of the node's current link to a master. A record in the replication stream that contains this id must have been written after the link was made.</summary>
+    /// <summary>
+    /// A random id of the node's current link to a master. A record in the replication stream that contains this id must have been written after the link was
+    /// made.
+    /// </summary>
     public string Token { get; private set; } = "";
 
     /// <summary>Whether the shard has a quorum at all, as far as this node knows.</summary>
@@ -27,7 +37,10 @@ public sealed class QuorumMemberState(string name)
     /// <summary>The node's data position at a replication offset.</summary>
     public DataPosition At(long offset) => new(Epoch, Math.Min(offset, _offsetMax));
 
-    /// <summary>Freezes the reported offset when the node becomes a master. Until it may announce its epoch, other bytes in its replication stream must not make it appear to have more data.</summary>
+    /// <summary>
+    /// Freezes the reported offset when the node becomes a master. Until it may announce its epoch, other bytes in its replication stream must not make it
+    /// appear to have more data.
+    /// </summary>
     public void BecomeMaster(long offset) => _offsetMax = offset;
 
     /// <summary>
@@ -65,7 +78,10 @@ public sealed class QuorumMemberState(string name)
         IsWhole |= mark.Readmitted.Length > 0 && mark.Readmitted == Token;
     }
 
-    /// <summary>Applies the epoch announcement that this node, as the master, has appended to the replication stream. A node that may do so has every acknowledged write.</summary>
+    /// <summary>
+    /// Applies the epoch announcement that this node, as the master, has appended to the replication stream. A node that may do so has every acknowledged
+    /// write.
+    /// </summary>
     public void Lead(QuorumEpochMarker mark)
     {
         (Epoch, Members, IsWhole) = (mark.Epoch, mark.Members, true);

@@ -163,7 +163,8 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     {
         _isAtReplica = isReplica;
 
-        // If the master is still the same, the client has missed messages, and only a disconnect can signal that. If the node is now a replica, it closed the connection as part of its handover.
+        // If the master is still the same, the client has missed messages, and only a disconnect can signal that. If the node is now a replica, it closed the
+        // connection as part of its handover.
         if (wasDismissed)
         {
             client.Dismiss(null);

@@ -3,7 +3,10 @@ using AkkaKv.Routing.Masters;
 
 namespace AkkaKv.Routing.Clients;
 
-/// <summary>A client's routes, one per shard that it uses. The route to its home shard always has a dedicated connection, on which the client logs in, appears in CLIENT LIST, and runs commands without keys. Any shard can be the home shard; another takes over transparently when that shard is down or has no slots.</summary>
+/// <summary>
+/// A client's routes, one per shard that it uses. The route to its home shard always has a dedicated connection, on which the client logs in, appears in CLIENT
+/// LIST, and runs commands without keys. Any shard can be the home shard; another takes over transparently when that shard is down or has no slots.
+/// </summary>
 internal sealed class ClientShardRoutes(RoutedClient client)
 {
     private readonly List<ClientShardRoute> _lanes = [];
@@ -12,7 +15,10 @@ internal sealed class ClientShardRoutes(RoutedClient client)
     /// <summary>The route to the client's home shard, which runs its commands without keys; null until a shard is known.</summary>
     public ClientShardRoute? Home { get; private set; }
 
-    /// <summary>Whether a master has accepted the client since the connection on which it logged in was last lost. CLIENT KILL and ACL DELUSER look like such a loss, so no request is sent until a master accepts the client again.</summary>
+    /// <summary>
+    /// Whether a master has accepted the client since the connection on which it logged in was last lost. CLIENT KILL and ACL DELUSER look like such a loss, so
+    /// no request is sent until a master accepts the client again.
+    /// </summary>
     public bool IsAdmitted { get; private set; }
 
     public bool WasAdmitted { get; private set; }
@@ -39,7 +45,9 @@ internal sealed class ClientShardRoutes(RoutedClient client)
         return lane;
     }
 
-    /// <summary>Chooses the shard that runs the client's commands without keys, and opens the connections that the client needs whether or not it sends anything.</summary>
+    /// <summary>
+    /// Chooses the shard that runs the client's commands without keys, and opens the connections that the client needs whether or not it sends anything.
+    /// </summary>
     public void Maintain()
     {
         if (Home?.Shard is not { HasSlots: true, IsUp: true })

@@ -112,7 +112,10 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         });
     }
 
-    /// <summary>Holds the client's next request until the master has answered a test request on this connection. The sockets of a killed master close one after the other, so a write sent right after a lost write would be lost too.</summary>
+    /// <summary>
+    /// Holds the client's next request until the master has answered a test request on this connection. The sockets of a killed master close one after the
+    /// other, so a write sent right after a lost write would be lost too.
+    /// </summary>
     public void Probe()
     {
         if (IsUsable && IsTrusted && !IsChanging)

@@ -35,7 +35,8 @@ internal sealed class RequestQueue(RequestPool pool)
     }
 
     /// <summary>
-    /// Splits a <see cref="PipelinedRequestGroup"/> into single requests in the same state; the given instance becomes the first. Does nothing to a single request.
+    /// Splits a <see cref="PipelinedRequestGroup"/> into single requests in the same state; the given instance becomes the first. Does nothing to a single
+    /// request.
     /// </summary>
     public void Split(Request group)
     {

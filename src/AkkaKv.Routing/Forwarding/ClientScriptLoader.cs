@@ -51,7 +51,8 @@ internal sealed class ClientScriptLoader(RoutedClient client)
             Scripts.Clear();
         }
 
-        // A request without a shard route was answered by the router, with its own reply or a merged one. The router refuses requests before any master has checked the user's rights.
+        // A request without a shard route was answered by the router, with its own reply or a merged one. The router refuses requests before any master has
+        // checked the user's rights.
         var isUnchecked = request.Lane is null && (request.IsQueued || RouterErrors.IsError(reply));
         if (request.Command.Action != RouterAction.DefineScript || MayBeDenied(reply) || isUnchecked)
         {

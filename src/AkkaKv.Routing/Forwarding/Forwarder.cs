@@ -289,7 +289,9 @@ internal sealed class Forwarder
         return _sender.TrySend(request, lane, connection);
     }
 
-    /// <summary>Tries to send a request's sub-requests to several shards. None is sent until all can be, so a shard that is down leaves the others unchanged.</summary>
+    /// <summary>
+    /// Tries to send a request's sub-requests to several shards. None is sent until all can be, so a shard that is down leaves the others unchanged.
+    /// </summary>
     private bool TrySendParts(Request request)
     {
         var parts = FanOut.MakeParts(request);
@@ -371,7 +373,10 @@ internal sealed class Forwarder
         _ => false,
     };
 
-    /// <summary>Asks a master for the ACL check of a request that is not forwarded unchanged to any single master. Returns false until the reply arrives; a denial becomes the request's reply.</summary>
+    /// <summary>
+    /// Asks a master for the ACL check of a request that is not forwarded unchanged to any single master. Returns false until the reply arrives; a denial
+    /// becomes the request's reply.
+    /// </summary>
     private bool TryCheckRights(Request request)
     {
         if (request.Details is { IsChecked: true })

@@ -43,7 +43,8 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
             return;
         }
 
-        // A command that is not allowed while subscribed is forwarded like an unknown command: a master refuses it with Redis's error, and it has no effect in the router.
+        // A command that is not allowed while subscribed is forwarded like an unknown command: a master refuses it with Redis's error, and it has no effect in
+        // the router.
         if (IsBarredBySubscription(command) && request.Slot != Request.SeveralSlots && command.Action != RouterAction.Internal)
         {
             request.Command = RoutedCommand.Unknown;

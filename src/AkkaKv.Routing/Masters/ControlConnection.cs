@@ -3,7 +3,10 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Masters;
 
-/// <summary>A router event loop's own connection to a master. It shows whether the master can be reached, fetches the master's settings, and reports which clients are active.</summary>
+/// <summary>
+/// A router event loop's own connection to a master. It shows whether the master can be reached, fetches the master's settings, and reports which clients are
+/// active.
+/// </summary>
 internal sealed class ControlConnection(RoutedShard shard, MasterAddress address) : MasterConnection(shard, address)
 {
     private const long ReportAgeMaxMs = 250;

@@ -243,7 +243,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>Returns true if the complete value is a push message, and has been handled.</summary>
     protected virtual bool TryTakePush(ReadOnlySpan<byte> frame) => false;
 
-    /// <summary>Answers a group of pipelined requests from the received bytes. Returns false, and consumes nothing, unless the group is the next to be answered and all its replies have arrived without an error.</summary>
+    /// <summary>
+    /// Answers a group of pipelined requests from the received bytes. Returns false, and consumes nothing, unless the group is the next to be answered and all
+    /// its replies have arrived without an error.
+    /// </summary>
     private bool TryAnswerGroup(Request group, ReadOnlySpan<byte> bytes, ref int position)
     {
         var client = group.Lane!.Client;

@@ -25,7 +25,8 @@ internal readonly record struct CrossShardScanCursor(int Shard, int Era, ulong P
         var isNumber = Utf8Parser.TryParse(text, out ulong number, out var used) && used == text.Length;
         cursor = number == 0
             ? new CrossShardScanCursor(0, EraOf(map), 0)
-            : new CrossShardScanCursor((int)(number & ((1 << ShardBits) - 1)), (int)((number >> ShardBits) & ((1 << EraBits) - 1)), number >> (ShardBits + EraBits));
+            : new CrossShardScanCursor(
+                (int)(number & ((1 << ShardBits) - 1)), (int)((number >> ShardBits) & ((1 << EraBits) - 1)), number >> (ShardBits + EraBits));
         return isNumber && cursor.Shard < map.Shards.Count;
     }
 

@@ -160,7 +160,9 @@ internal static class ReplyMerge
         }
     }
 
-    /// <summary>A blocked client is listed at the shard where it blocks and at the shard where it logged in. Prefer the blocked line, which has more detail.</summary>
+    /// <summary>
+    /// A blocked client is listed at the shard where it blocks and at the shard where it logged in. Prefer the blocked line, which has more detail.
+    /// </summary>
     private static string ListClients(List<ByteBuffer> replies) => string.Concat(replies
         .SelectMany(reply => ReadText(reply).Split('\n', StringSplitOptions.RemoveEmptyEntries))
         .Select(line => (Line: line, Fields: line.Split(' ')))

@@ -13,7 +13,9 @@ namespace AkkaKv.Routing.Requests;
 /// <param name="Last">The command of the group's last request.</param>
 internal readonly record struct PipelinedRequestGroup(int Count, int Length, RoutedCommand Command, RoutedCommand Last)
 {
-    /// <summary>The maximum number of pipelined requests in a group. It must not exceed the number that every client may have in flight on a shared connection.</summary>
+    /// <summary>
+    /// The maximum number of pipelined requests in a group. It must not exceed the number that every client may have in flight on a shared connection.
+    /// </summary>
     public const int CountMax = Clients.ClientLimits.WindowMin;
 
     /// <summary>The maximum size of a request group in bytes. It is far below any configurable request limit, so no limit has to be checked.</summary>

@@ -21,7 +21,9 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : M
     /// <summary>The maximum total size of the shards' partial results. They are sent for merging in one request, which must fit into one array.</summary>
     private const long PartsBytesMax = 1024 * 1024 * 1024;
 
-    /// <summary>An upper bound on the size of the arguments that precede the shards' partial results in a request to a master, excluding the index name.</summary>
+    /// <summary>
+    /// An upper bound on the size of the arguments that precede the shards' partial results in a request to a master, excluding the index name.
+    /// </summary>
     private const int HeadBytesMax = 256;
 
     private string _stage = ShardQueryProtocol.Begin;

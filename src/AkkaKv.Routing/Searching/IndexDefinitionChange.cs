@@ -34,7 +34,9 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
     /// <summary>Whether a shard may have made the change although its reply was lost.</summary>
     private bool _isInDoubt;
 
-    /// <summary>Whether a shard rejected the change because it conflicts with the shard's index definitions, and not because the shard cannot write at present.</summary>
+    /// <summary>
+    /// Whether a shard rejected the change because it conflicts with the shard's index definitions, and not because the shard cannot write at present.
+    /// </summary>
     private bool _isRejected;
 
     /// <summary>While a shard is known to be down, the change is not started at any shard.</summary>

@@ -40,7 +40,10 @@ internal sealed class Lua51To54Translator
         };
     }
 
-    /// <summary>Translates a Lua chunk. The result is a wrapper chunk: it takes the six helper functions of translated code as arguments, and returns the translated chunk as a function.</summary>
+    /// <summary>
+    /// Translates a Lua chunk. The result is a wrapper chunk: it takes the six helper functions of translated code as arguments, and returns the translated
+    /// chunk as a function.
+    /// </summary>
     /// <param name="source">The script's Lua 5.1 source.</param>
     /// <param name="mayTakeLong">
     /// Whether the chunk has loops, functions, or calls of functions that loop. Without these, it runs each statement at most once.
@@ -346,7 +349,11 @@ internal sealed class Lua51To54Translator
         }
     }
 
-    /// <summary>Prevents tail calls to library functions. A tail call removes the caller's stack frame, but Lua 5.1 keeps it when a C function is called, and our Lua replacements for those functions need it to report an error's position. Calls of the script's own functions remain tail calls, so unbounded tail recursion still works. This runs after all assignments have been parsed.</summary>
+    /// <summary>
+    /// Prevents tail calls to library functions. A tail call removes the caller's stack frame, but Lua 5.1 keeps it when a C function is called, and our Lua
+    /// replacements for those functions need it to report an error's position. Calls of the script's own functions remain tail calls, so unbounded tail
+    /// recursion still works. This runs after all assignments have been parsed.
+    /// </summary>
     private void KeepFrames()
     {
         foreach ((int start, int end, LuaLocalVariable? callee) in _returnedCalls)

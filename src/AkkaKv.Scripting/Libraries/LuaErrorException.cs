@@ -1,6 +1,8 @@
 namespace AkkaKv.Scripting.Libraries;
 
-/// <summary>An error from a Lua library function that is implemented in C#. The sandbox's Lua wrapper raises it in the script, with the script's position.</summary>
+/// <summary>
+/// An error from a Lua library function that is implemented in C#. The sandbox's Lua wrapper raises it in the script, with the script's position.
+/// </summary>
 internal sealed class LuaErrorException(string message) : Exception(message)
 {
     /// <summary>Creates a bad-argument error, worded as by Lua's luaL_argerror.</summary>

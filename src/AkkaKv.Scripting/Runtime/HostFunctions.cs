@@ -10,7 +10,10 @@ using static AkkaKv.Scripting.Native.LuaNative;
 
 namespace AkkaKv.Scripting.Runtime;
 
-/// <summary>The managed functions that Lua calls. None raises a Lua error: an exception is saved and ends the script, and an error is returned for the sandbox's Lua wrapper to raise. Lua's memory limit is off while they run.</summary>
+/// <summary>
+/// The managed functions that Lua calls. None raises a Lua error: an exception is saved and ends the script, and an error is returned for the sandbox's Lua
+/// wrapper to raise. Lua's memory limit is off while they run.
+/// </summary>
 internal static unsafe class HostFunctions
 {
     /// <summary>The hook that Lua calls after a fixed number of instructions.</summary>

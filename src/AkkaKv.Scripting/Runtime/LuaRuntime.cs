@@ -145,7 +145,9 @@ public sealed class LuaRuntime : IDisposable
         return Run(2, isWatched);
     }
 
-    /// <summary>Runs a function library's code, which registers its functions. The caller owns the registered functions; if loading fails, they are released.</summary>
+    /// <summary>
+    /// Runs a function library's code, which registers its functions. The caller owns the registered functions; if loading fails, they are released.
+    /// </summary>
     public ScriptResult LoadLibrary(int reference, out IReadOnlyList<RegisteredFunction> functions)
     {
         Registrations.Begin();
@@ -166,7 +168,10 @@ public sealed class LuaRuntime : IDisposable
         return result;
     }
 
-    /// <summary>Writes the last script's result as a reply and removes it from the Lua stack. Returns true if the result is the error of a command that the script called, which the error statistics already include.</summary>
+    /// <summary>
+    /// Writes the last script's result as a reply and removes it from the Lua stack. Returns true if the result is the error of a command that the script
+    /// called, which the error statistics already include.
+    /// </summary>
     public bool WriteValue(ReplyWriter reply, int scriptRespVersion)
     {
         int errorsBefore = reply.ErrorCount;
@@ -323,7 +328,9 @@ public sealed class LuaRuntime : IDisposable
         return new ScriptResult { Error = error, Source = source, Line = line, IsCounted = IsCountedError() };
     }
 
-    /// <summary>Whether the table on top of the Lua stack is the error of a command that the script called, which the error statistics already include.</summary>
+    /// <summary>
+    /// Whether the table on top of the Lua stack is the error of a command that the script called, which the error statistics already include.
+    /// </summary>
     private bool IsCountedError()
     {
         PushBytes(_state, "ignore_error_stats_update"u8);
@@ -347,7 +354,9 @@ public sealed class LuaRuntime : IDisposable
         }
     }
 
-    /// <summary>Opens Lua's libraries, runs the setup script (the prelude) that builds the sandbox, and makes the sandbox the environment of all code compiled later.</summary>
+    /// <summary>
+    /// Opens Lua's libraries, runs the setup script (the prelude) that builds the sandbox, and makes the sandbox the environment of all code compiled later.
+    /// </summary>
     private void RunPrelude(string version, int versionNumber)
     {
         OpenLibrary(_state, "_G\0"u8, "luaopen_base");
@@ -383,7 +392,8 @@ public sealed class LuaRuntime : IDisposable
         SetTop(_state, 0);
         CollectGarbage();
 
-        // Lua's generational collector fits well: a script's objects are dead when the next script starts, and the sandbox's own objects live as long as the Lua state.
+        // Lua's generational collector fits well: a script's objects are dead when the next script starts, and the sandbox's own objects live as long as the
+        // Lua state.
         Collect(_state, CollectorGenerational, 0, 0, 0);
     }
 

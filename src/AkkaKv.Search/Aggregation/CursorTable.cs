@@ -40,7 +40,10 @@ public sealed class CursorTable(ulong randomSeed)
     /// <summary>The number of an index's open cursors.</summary>
     public int CountOf(string indexName) => _open.Values.Count(cursor => cursor.Options.IndexName == indexName);
 
-    /// <summary>Executes FT.CURSOR READ; the returned iterator writes the reply. If the iterator is abandoned after its first step, the cursor is closed, so that no batch is silently skipped.</summary>
+    /// <summary>
+    /// Executes FT.CURSOR READ; the returned iterator writes the reply. If the iterator is abandoned after its first step, the cursor is closed, so that no
+    /// batch is silently skipped.
+    /// </summary>
     /// <param name="arguments">The arguments of FT.CURSOR READ. The returned steps keep no reference to them.</param>
     /// <param name="indexName">The name of the request's index, not an alias.</param>
     /// <param name="user">The client's user. Only the one that has opened a cursor finds it.</param>

@@ -17,7 +17,9 @@ namespace AkkaKv.Search.Documents;
 /// <param name="meter">The meter that is charged for each read; null if the caller counts the work.</param>
 internal sealed class DocumentReader(Database database, IndexDefinition definition, long nowMs, QueryWorkMeter? meter = null)
 {
-    /// <summary>The maximum bytes read from one document. A document is read without yielding, so that its fields are consistent, and this limit bounds that time.</summary>
+    /// <summary>
+    /// The maximum bytes read from one document. A document is read without yielding, so that its fields are consistent, and this limit bounds that time.
+    /// </summary>
     public const int DocumentBytesMax = 64 * 1024 * 1024;
 
     // The overhead counted for each value, so that the limit also bounds the number of fields.

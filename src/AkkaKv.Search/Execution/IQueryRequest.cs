@@ -4,7 +4,9 @@ using AkkaKv.Search.Queries;
 
 namespace AkkaKv.Search.Execution;
 
-/// <summary>A parsed FT.SEARCH or FT.AGGREGATE. Either one server answers it alone, or each shard computes a partial result and one server merges those.</summary>
+/// <summary>
+/// A parsed FT.SEARCH or FT.AGGREGATE. Either one server answers it alone, or each shard computes a partial result and one server merges those.
+/// </summary>
 public interface IQueryRequest
 {
     /// <summary>The query that documents must match.</summary>

@@ -46,7 +46,9 @@ internal sealed class CaseExpression(Expression condition, Expression ifTrue, Ex
     public override Value Evaluate(RowEvaluation evaluation) => (condition.Evaluate(evaluation).IsTrue ? ifTrue : ifFalse).Evaluate(evaluation);
 }
 
-/// <summary>A sequence of operators of equal precedence, applied from left to right. They are stored as a list, so that a long expression does not become a deep tree.</summary>
+/// <summary>
+/// A sequence of operators of equal precedence, applied from left to right. They are stored as a list, so that a long expression does not become a deep tree.
+/// </summary>
 internal sealed class OperatorChain(Expression first, (Operator Operator, Expression Operand)[] rest) : Expression
 {
     public override Value Evaluate(RowEvaluation evaluation)

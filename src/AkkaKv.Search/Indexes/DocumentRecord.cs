@@ -29,7 +29,10 @@ internal readonly record struct FieldDataEndOffset(int Key, int End)
 /// <param name="FrequencyMax">The weighted count of the document's most frequent word or stem.</param>
 internal readonly record struct TermSummary(ulong Hash, int Length, int FrequencyMax);
 
-/// <summary>The forward index of one document: all its indexed data, in one immutable block. It tells which postings to remove after the key has changed, and a query needs nothing else to test the document.</summary>
+/// <summary>
+/// The forward index of one document: all its indexed data, in one immutable block. It tells which postings to remove after the key has changed, and a query
+/// needs nothing else to test the document.
+/// </summary>
 /// <remarks>The layout is: header, sorted term occurrences, end offsets of the field data items, field data. <c>default</c> is an empty record.</remarks>
 internal readonly unsafe struct DocumentRecord
 {

@@ -10,7 +10,11 @@ using AkkaKv.Slots;
 namespace AkkaKv.Search.Indexes;
 
 /// <summary>The documents of an index, by ids from 0.</summary>
-/// <remarks>A document that is removed while queries run is "retired": it keeps its key and id until those queries have ended, and gets the same id if its key is indexed again. Retired documents form a linked list through their table rows, so removal allocates nothing. They are freed in batches; a batch waits for the queries that began before it was closed.</remarks>
+/// <remarks>
+/// A document that is removed while queries run is "retired": it keeps its key and id until those queries have ended, and gets the same id if its key is
+/// indexed again. Retired documents form a linked list through their table rows, so removal allocates nothing. They are freed in batches; a batch waits for the
+/// queries that began before it was closed.
+/// </remarks>
 public sealed unsafe class DocumentTable
 {
     private const int None = -1;

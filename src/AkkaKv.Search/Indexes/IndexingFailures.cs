@@ -2,7 +2,10 @@ using System.Text;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>Counts the keys that could not be indexed because of one field, and remembers the last of them. Recording a failure allocates nothing, because every write may fail to be indexed.</summary>
+/// <summary>
+/// Counts the keys that could not be indexed because of one field, and remembers the last of them. Recording a failure allocates nothing, because every write
+/// may fail to be indexed.
+/// </summary>
 internal sealed class IndexingFailures
 {
     /// <summary>The maximum stored length of a failure's reason or key; longer texts are truncated.</summary>

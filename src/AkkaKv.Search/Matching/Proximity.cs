@@ -17,7 +17,10 @@ internal sealed class Proximity(MatchContext context)
         return _runs.Count < 2 || (isInOrder ? IsWithinInOrder(slop, advanceMin: isPhrase ? 1 : 0) : IsWithinInAnyOrder(slop));
     }
 
-    /// <summary>The divisor that Redis applies to some scores. It is the square root of the sum of squares of the minimum word distances within each pair of conditions: the first pair, the second pair, and so on.</summary>
+    /// <summary>
+    /// The divisor that Redis applies to some scores. It is the square root of the sum of squares of the minimum word distances within each pair of conditions:
+    /// the first pair, the second pair, and so on.
+    /// </summary>
     public int DistanceOf(List<Condition> conditions)
     {
         Gather(conditions);

@@ -8,7 +8,11 @@ using AkkaKv.Search.Vectors;
 namespace AkkaKv.Search.Matching;
 
 /// <summary>Finds the documents that match a query. Their ids and keys stay valid until it is disposed of.</summary>
-/// <remarks>Only the most selective condition is read from the index, so that condition determines the cost. Each candidate's index record is then tested against the whole query without yielding. A write during the query can move a document into a part of the index that was already read, so written documents are tested last.</remarks>
+/// <remarks>
+/// Only the most selective condition is read from the index, so that condition determines the cost. Each candidate's index record is then tested against the
+/// whole query without yielding. A write during the query can move a document into a part of the index that was already read, so written documents are tested
+/// last.
+/// </remarks>
 public sealed class QueryMatcher : IDisposable
 {
     private const int UnitsPerMicrosecond = 20;

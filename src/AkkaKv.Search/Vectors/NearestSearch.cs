@@ -116,7 +116,8 @@ internal sealed class NearestSearch(VectorQuery query, KnnSearchOptions request,
             }
         }
 
-        // Most filters only hide expired keys and keys of slots that the shard does not own. So the first graph walk is unfiltered, and its result is used if the filter accepts the nodes found.
+        // Most filters only hide expired keys and keys of slots that the shard does not own. So the first graph walk is unfiltered, and its result is used if
+        // the filter accepts the nodes found.
         (_filtersWalk, _hasRefused) = (false, false);
         foreach (var step in Walk(ef))
         {

@@ -69,7 +69,10 @@ internal static class VectorBytes
         return count == components.Length;
     }
 
-    /// <summary>Normalizes a vector. Its length is rounded to <typeparamref name="TLength"/> before the division, so that distances equal those of Redis. A vector of zeros is unchanged.</summary>
+    /// <summary>
+    /// Normalizes a vector. Its length is rounded to <typeparamref name="TLength"/> before the division, so that distances equal those of Redis. A vector of
+    /// zeros is unchanged.
+    /// </summary>
     private static void Normalize<T, TLength>(Span<T> components)
         where T : INumber<T>
         where TLength : INumber<TLength>

@@ -71,7 +71,10 @@ internal sealed unsafe class VectorQuery
         }
     }
 
-    /// <summary>Traverses the HNSW graph. If it finds fewer than <paramref name="ef"/> nodes, the caller must compare all documents instead. That happens if too few nodes are reachable, or if the traversal gave up because few nodes pass the filter or too many are within the radius.</summary>
+    /// <summary>
+    /// Traverses the HNSW graph. If it finds fewer than <paramref name="ef"/> nodes, the caller must compare all documents instead. That happens if too few
+    /// nodes are reachable, or if the traversal gave up because few nodes pass the filter or too many are within the radius.
+    /// </summary>
     public IEnumerable<WorkStep> Walk(IncrementalGraphSearch walk, int ef, float radius, IGraphNodeLabeler labels)
     {
         const long comparisonsPerKeptNodeMax = 32;

@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Detects ODOWN (objectively down): this sentinel and enough of its peers see the master down. Peers send their own verdict when it changes, and repeat it periodically.</summary>
+/// <summary>
+/// Detects ODOWN (objectively down): this sentinel and enough of its peers see the master down. Peers send their own verdict when it changes, and repeat it
+/// periodically.
+/// </summary>
 internal sealed class ObjectiveDownDetector(MonitorState monitor)
 {
     public void Check()

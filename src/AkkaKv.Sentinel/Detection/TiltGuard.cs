@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Detects TILT: if the monitor runs much later than scheduled, or the time has gone backwards, this process was paused or its clock jumped. The sentinel then observes without acting for a while, as in Redis. <see cref="PauseExcludingClock"/> keeps the pause from counting as silence.</summary>
+/// <summary>
+/// Detects TILT: if the monitor runs much later than scheduled, or the time has gone backwards, this process was paused or its clock jumped. The sentinel then
+/// observes without acting for a while, as in Redis. <see cref="PauseExcludingClock"/> keeps the pause from counting as silence.
+/// </summary>
 internal sealed class TiltGuard(MonitorState monitor)
 {
     private long _since;

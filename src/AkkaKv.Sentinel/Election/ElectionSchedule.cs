@@ -92,7 +92,10 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
     private bool IsAnotherCandidate() => monitor.Peers.Exists(peer => peer.IsVoter && !peer.IsDown
         && monitor.Now - peer.CandidacyHeardAt < monitor.Timings.ElectionTimeoutMs / 2);
 
-    /// <summary>Whether a sentinel that is reached only over RESP has received this sentinel's vote or defeated it in an election, and has not announced a new master yet.</summary>
+    /// <summary>
+    /// Whether a sentinel that is reached only over RESP has received this sentinel's vote or defeated it in an election, and has not announced a new master
+    /// yet.
+    /// </summary>
     private bool IsRedisLeaderAtWork() => monitor.Now < _redisLeader.Until && monitor.ConfigEpoch < _redisLeader.Epoch;
 
     /// <summary>

@@ -14,7 +14,9 @@ internal static class DataLossPlan
         $"If the missing data are gone for good, SENTINEL ACCEPT-DATA-LOSS {monitor.Settings.Name} DRYRUN shows which node would lead and what may be lost, "
         + $"and SENTINEL ACCEPT-DATA-LOSS {monitor.Settings.Name} lets it lead";
 
-    /// <summary>The master epoch after a user has accepted a data loss. It is in a later epoch range (generation) than any that this sentinel or a data node knows.</summary>
+    /// <summary>
+    /// The master epoch after a user has accepted a data loss. It is in a later epoch range (generation) than any that this sentinel or a data node knows.
+    /// </summary>
     public static MasterEpoch Accept(MonitorState monitor)
     {
         var newest = Math.Max(monitor.MasterEpoch.Number, monitor.Instances.Max(instance => instance.Quorum?.Epoch ?? 0));
@@ -87,7 +89,10 @@ internal static class DataLossPlan
         return $"{name}: epoch {report.Epoch}, offset {QuorumReplicaSelection.AmountOf(member).Offset}, {state}";
     }
 
-    /// <summary>Whether another node has more data than the master, by the master's own rule (QuorumLeadership): keys that were loaded without an offset are outranked only by data that have an epoch.</summary>
+    /// <summary>
+    /// Whether another node has more data than the master, by the master's own rule (QuorumLeadership): keys that were loaded without an offset are outranked
+    /// only by data that have an epoch.
+    /// </summary>
     private static bool Outranks(WatchedInstance other, WatchedMaster master) => master is { Offset: 0, Quorum.HasUnmarkedKeys: true }
         ? other.Quorum!.Epoch > 0
         : QuorumReplicaSelection.AmountOf(other).CompareTo(QuorumReplicaSelection.AmountOf(master)) > 0;

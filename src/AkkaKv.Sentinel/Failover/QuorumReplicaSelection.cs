@@ -15,7 +15,10 @@ internal static class QuorumReplicaSelection
         monitor.MasterEpoch.IsEstablished || (Newest(monitor) is { } newest && (monitor.MasterEpoch.Number > 0 || newest.Epoch > 0));
 
     /// <summary>The data node report with the most recent list of quorum members; null if no data node has reported.</summary>
-    /// <remarks>Members can change within an epoch, and a node that lags or has restarted from an old snapshot reports the former ones. Offsets are comparable only between nodes whose data have an epoch.</remarks>
+    /// <remarks>
+    /// Members can change within an epoch, and a node that lags or has restarted from an old snapshot reports the former ones. Offsets are comparable only
+    /// between nodes whose data have an epoch.
+    /// </remarks>
     public static QuorumReport? Newest(MonitorState monitor) => monitor.Instances
         .Where(instance => instance.Quorum is not null)
         .MaxBy(instance => AmountOf(instance) is { Epoch: > 0 } amount ? amount : default)?.Quorum;

@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Decides that a master counts as down although it answers PING. That is so if it no longer belongs to its shard. With a quorum it is also so if the master cannot serve but the other data nodes could, or if it must not be the master after an accepted data loss.</summary>
+/// <summary>
+/// Decides that a master counts as down although it answers PING. That is so if it no longer belongs to its shard. With a quorum it is also so if the master
+/// cannot serve but the other data nodes could, or if it must not be the master after an accepted data loss.
+/// </summary>
 /// <remarks>
 /// A sentinel cannot see whether the replicas reach each other. If the successor turns out to be cut off as well, further attempts back off exponentially.
 /// </remarks>

@@ -269,7 +269,12 @@ internal sealed class LeaseGrantor
             && hello.FailoverEpoch == _monitor.LeaderEpoch;
     }
 
-    /// <summary>A refused reconnection after a broken link proves that the master's process is gone, if no proxy can have refused it. An attempt that started before that process's first lease grant does not count: it may have been meant for an earlier process at the same address. A rejecting firewall looks the same while the master is alive. A quorum guarantees that reads are never stale, so with a quorum the grant runs until it expires, unless <see cref="ProcessExitDetector"/> proves the exit.</summary>
+    /// <summary>
+    /// A refused reconnection after a broken link proves that the master's process is gone, if no proxy can have refused it. An attempt that started before
+    /// that process's first lease grant does not count: it may have been meant for an earlier process at the same address. A rejecting firewall looks the same
+    /// while the master is alive. A quorum guarantees that reads are never stale, so with a quorum the grant runs until it expires, unless
+    /// <see cref="ProcessExitDetector"/> proves the exit.
+    /// </summary>
     private bool IsDead(LeaseRequest holder) => holder.IsDirect
         && holder.Epoch == 0
         && _monitor.Settings.TrustHardEvidence

@@ -29,7 +29,10 @@ public sealed record LeaseRequest(string MasterName, string RunId, int Term, lon
     /// </summary>
     public bool Establishes { get; init; }
 
-    /// <summary>The name of the master process's liveness beacon, by which a sentinel on the same machine detects its exit (see <see cref="ProcessExitDetector"/>); empty if it has none.</summary>
+    /// <summary>
+    /// The name of the master process's liveness beacon, by which a sentinel on the same machine detects its exit (see <see cref="ProcessExitDetector"/>);
+    /// empty if it has none.
+    /// </summary>
     public string Beacon { get; init; } = "";
 
     /// <summary>

@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>The sequence number (epoch) of a master in a shard with a quorum. A sentinel grants each number once, to one node for one period as master, and persists that before it answers. Any two majorities share a sentinel, so numbers are unique and increasing.</summary>
+/// <summary>
+/// The sequence number (epoch) of a master in a shard with a quorum. A sentinel grants each number once, to one node for one period as master, and persists
+/// that before it answers. Any two majorities share a sentinel, so numbers are unique and increasing.
+/// </summary>
 /// <param name="Number">The largest epoch that this sentinel has granted; 0: none.</param>
 /// <param name="Holder">The run id and term of the master to which the epoch was granted.</param>
 /// <param name="IsEstablished">Whether the quorum has ever acknowledged writes. If so, a master must have the data of a majority of the data nodes.</param>

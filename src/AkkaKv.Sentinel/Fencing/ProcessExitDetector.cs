@@ -3,7 +3,12 @@ using AkkaKv.Platform;
 namespace AkkaKv.Sentinel;
 
 /// <summary>Proves that a lease holder's process has exited, so that sentinels need not wait for the lease to expire.</summary>
-/// <remarks>In each lease request a master names its beacon, a random name that the kernel holds as long as the process exists (<see cref="IProcessLivenessBeacons"/>). A sentinel that has found the beacon runs on the same kernel; if the beacon is later absent, the process has no thread left that could answer a client. Absence alone proves nothing, because every beacon of another machine is absent. A run id belongs to one process, so the proof stays valid however late it arrives, and one sentinel's observation is enough for all sentinels.</remarks>
+/// <remarks>
+/// In each lease request a master names its beacon, a random name that the kernel holds as long as the process exists (<see cref="IProcessLivenessBeacons"/>).
+/// A sentinel that has found the beacon runs on the same kernel; if the beacon is later absent, the process has no thread left that could answer a client.
+/// Absence alone proves nothing, because every beacon of another machine is absent. A run id belongs to one process, so the proof stays valid however late it
+/// arrives, and one sentinel's observation is enough for all sentinels.
+/// </remarks>
 internal sealed class ProcessExitDetector(MonitorState monitor)
 {
     /// <summary>

@@ -45,7 +45,10 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     /// <summary>This master's epoch while it has a lease; see <see cref="MasterEpoch"/>. 0: there is no quorum.</summary>
     public long Epoch { get; private set; } = epoch;
 
-    /// <summary>The oldest slot map version with which the master may serve. Once a majority of the sentinels has accepted a map, every later majority of lease grants reports its version. A map that only a minority has accepted may be dropped, and later grants then stop reporting it.</summary>
+    /// <summary>
+    /// The oldest slot map version with which the master may serve. Once a majority of the sentinels has accepted a map, every later majority of lease grants
+    /// reports its version. A map that only a minority has accepted may be dropped, and later grants then stop reporting it.
+    /// </summary>
     public long SlotMap { get; private set; }
 
     /// <summary>Whether lease requests ask the sentinels to record the quorum as established; see <see cref="LeaseRequest.Establishes"/>.</summary>
@@ -141,7 +144,10 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         _askAt = Math.Max(_askAt, Math.Min(AlignedPeriod.After(grant.AskedAt, Math.Max(1, grant.LengthMs / 4)), HeldUntil));
     }
 
-    /// <summary>Requests a higher epoch, because another master has had this epoch or a later one. Not needed while this master holds the lease: the other master then had no majority.</summary>
+    /// <summary>
+    /// Requests a higher epoch, because another master has had this epoch or a later one. Not needed while this master holds the lease: the other master then
+    /// had no majority.
+    /// </summary>
     private void ClaimHigherEpoch(long taken, long now)
     {
         if (Epoch == 0 || taken < Epoch || now < HeldUntil)

@@ -42,7 +42,10 @@ internal abstract class WatchedInstance
     /// <summary>Whether the instance has recently pushed its status.</summary>
     public bool PushesStatus => StatusAt is { } at && Monitor.Now - at <= 3 * Monitor.Timings.StatusPeriodMs;
 
-    /// <summary>The earliest time at which the instance's latest known state can have been requested. It decides whether the instance's offset is fresh enough to compare.</summary>
+    /// <summary>
+    /// The earliest time at which the instance's latest known state can have been requested. It decides whether the instance's offset is fresh enough to
+    /// compare.
+    /// </summary>
     public long? RefreshAskedAt { get; set; }
 
     /// <summary>The instance's quorum member state; null if the shard has no quorum.</summary>
@@ -58,7 +61,9 @@ internal abstract class WatchedInstance
 
     public long DownSince { get; private set; }
 
-    /// <summary>The instance was down or has restarted since it last had its configured role, so its reported role does not come from a running failover.</summary>
+    /// <summary>
+    /// The instance was down or has restarted since it last had its configured role, so its reported role does not come from a running failover.
+    /// </summary>
     public bool CameBack { get; set; }
 
     public bool ScriptKillSent => ScriptKillSentAt is not null;

@@ -246,7 +246,8 @@ internal sealed class PeerTracker(
         }
 
         monitor.Master.IsConfirmed = true;
-        // Only in this case does the master's confirmed flag need its own write to disk. Otherwise it is persisted together with a newly discovered peer, or implied for an elected master.
+        // Only in this case does the master's confirmed flag need its own write to disk. Otherwise it is persisted together with a newly discovered peer, or
+        // implied for an elected master.
         if (monitor.ConfigEpoch == 0 && monitor.FindPeer(hello.SenderId) is not null)
         {
             monitor.Persist();

@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>SENTINEL TIMELINE: the failovers that this sentinel ran, newest first, as fields like those of SENTINEL MASTERS. Each step's field is the milliseconds since the failover began: at the old master's last reply or, for a manual failover, at the request. Steps that were not reached are left out.</summary>
+/// <summary>
+/// SENTINEL TIMELINE: the failovers that this sentinel ran, newest first, as fields like those of SENTINEL MASTERS. Each step's field is the milliseconds since
+/// the failover began: at the old master's last reply or, for a manual failover, at the request. Steps that were not reached are left out.
+/// </summary>
 internal static class TimelineFields
 {
     public static void Write(MonitorState state, ReplyWriter reply)

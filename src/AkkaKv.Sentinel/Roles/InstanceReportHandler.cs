@@ -66,7 +66,10 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverStateM
         }
     }
 
-    /// <summary>A sentinel that lost its state knows only the configured master, which may be gone. The shard's other nodes list that master as a quorum member, whichever node they replicate from.</summary>
+    /// <summary>
+    /// A sentinel that lost its state knows only the configured master, which may be gone. The shard's other nodes list that master as a quorum member,
+    /// whichever node they replicate from.
+    /// </summary>
     private bool IsOfForgottenShard(NodeStatus status) =>
         monitor is { ConfigEpoch: 0, MasterEpoch.Number: 0 } && status.Quorum is { Epoch: > 0 } && SharesQuorumWithMaster(status);
 

@@ -99,7 +99,8 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverStateMachine 
     private void FollowDeclaredMaster()
     {
         var master = monitor.Master;
-        // If the node was seen as a master before, it has handed over its role since. Adopting its successor needs an election, because sentinels that learn of the handover at different times would contradict each other.
+        // If the node was seen as a master before, it has handed over its role since. Adopting its successor needs an election, because sentinels that learn of
+        // the handover at different times would contradict each other.
         if (monitor.ConfigEpoch != 0 || master.WasMaster || master.FollowedAddress is not { } truth || truth == master.Address)
         {
             return;

@@ -22,7 +22,9 @@ public sealed class ScriptQueue
     private readonly List<ScriptJob> _jobs = [];
     private long _lastNumber;
 
-    /// <summary>The timings that set a script's maximum run time and the delay before its first retry: SENTINEL DEBUG's SCRIPT-MAX-RUNTIME and SCRIPT-RETRY-DELAY.</summary>
+    /// <summary>
+    /// The timings that set a script's maximum run time and the delay before its first retry: SENTINEL DEBUG's SCRIPT-MAX-RUNTIME and SCRIPT-RETRY-DELAY.
+    /// </summary>
     public SentinelTimings Timings { get; set; } = new();
 
     /// <summary>The running and waiting scripts, oldest first.</summary>

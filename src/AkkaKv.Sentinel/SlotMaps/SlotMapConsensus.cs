@@ -84,13 +84,18 @@ public sealed class SlotMapConsensus
     /// <summary>The newest chosen map that this sentinel knows; null: none yet.</summary>
     public SlotMap? Chosen { get; private set; }
 
-    /// <summary>The version of the slot map that this sentinel accepted last. It may be newer than <see cref="Chosen"/>, and already be the cluster's map.</summary>
+    /// <summary>
+    /// The version of the slot map that this sentinel accepted last. It may be newer than <see cref="Chosen"/>, and already be the cluster's map.
+    /// </summary>
     public long AcceptedVersion => _memory.Accepted?.Version ?? 0;
 
     /// <summary>All voters have reported that there has never been a map, so the cluster may be bootstrapped with automatically assigned shards.</summary>
     public bool HasNone => _hasNone && Witnesses?.HasPast != true;
 
-    /// <summary>The data nodes' reports on whether the cluster has existed before; call <see cref="WitnessesChanged"/> after they change. Null if there are no data nodes to ask.</summary>
+    /// <summary>
+    /// The data nodes' reports on whether the cluster has existed before; call <see cref="WitnessesChanged"/> after they change. Null if there are no data
+    /// nodes to ask.
+    /// </summary>
     public ClusterHistoryEvidenceSet? Witnesses { get; init; }
 
     /// <summary>Why this sentinel has no slot map yet, worded for an operator; null if it has a map, or the cluster has none.</summary>

@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The form of <see cref="SentinelState"/> on disk: readable JSON with a format number. Unknown properties are ignored, so that an older version can read a newer version's file. A missing or damaged property is an error, because a forgotten vote is worse than a sentinel that does not start.</summary>
+/// <summary>
+/// The form of <see cref="SentinelState"/> on disk: readable JSON with a format number. Unknown properties are ignored, so that an older version can read a
+/// newer version's file. A missing or damaged property is an error, because a forgotten vote is worse than a sentinel that does not start.
+/// </summary>
 public static class SentinelStateCodec
 {
     private const int Format = 1;

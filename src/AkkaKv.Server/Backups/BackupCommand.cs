@@ -89,7 +89,8 @@ internal sealed class BackupCommand
         });
     }
 
-    private void Add(Command command, string interrupted, Func<BackupJobContext, Task<JobResult>> job) => _command.Add(BackupJobContext.Attach(command, interrupted, job));
+    private void Add(Command command, string interrupted, Func<BackupJobContext, Task<JobResult>> job) =>
+        _command.Add(BackupJobContext.Attach(command, interrupted, job));
 
     private IArchiveStore OpenStore(BackupJobContext run) => _store.Open(run, run.Arguments.GetRequiredValue(_archive));
 

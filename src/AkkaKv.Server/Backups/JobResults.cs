@@ -15,7 +15,8 @@ internal static class JobResults
 
     public static JobResult Of(BackupReport report) => new(
         [
-            $"Backed up {Count(report.Shards, "shard")} and {Count(report.Users, "user")} as of {Time(report.TimeMs)}, {ByteSizeFormatter.Format(report.StoredBytes)}.",
+            $"Backed up {Count(report.Shards, "shard")} and {Count(report.Users, "user")} as of {Time(report.TimeMs)}, "
+                + $"{ByteSizeFormatter.Format(report.StoredBytes)}.",
             .. If(!report.IsOrdered, Unordered),
         ],
         () => new()
@@ -76,7 +77,8 @@ internal static class JobResults
             {
                 { IsIntact: false } => $"Not all of the archive can be restored: {Count(report.Problems.Count, "problem")}.",
                 { Points: 0 } => "The archive has no complete backup.",
-                _ => $"The archive is intact: {Count(report.Files, "file")}, {ByteSizeFormatter.Format(report.Bytes)}, {Count(report.Points, "restore point")}.",
+                _ => $"The archive is intact: {Count(report.Files, "file")}, {ByteSizeFormatter.Format(report.Bytes)}, "
+                    + $"{Count(report.Points, "restore point")}.",
             },
         ],
         () => new()

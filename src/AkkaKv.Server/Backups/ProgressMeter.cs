@@ -41,7 +41,8 @@ internal sealed record ProgressSample(string Phase, long DoneBytes, long? TotalB
     public override string ToString() => string.Concat(
         Phase,
         DoneBytes > 0
-            ? $": {ByteSizeFormatter.Format(DoneBytes)}{(TotalBytes is { } total ? $" of {ByteSizeFormatter.Format(total)}" : "")}, {ByteSizeFormatter.Format(BytesPerSecond)}/s"
+            ? $": {ByteSizeFormatter.Format(DoneBytes)}{(TotalBytes is { } total ? $" of {ByteSizeFormatter.Format(total)}" : "")}, "
+                + $"{ByteSizeFormatter.Format(BytesPerSecond)}/s"
             : "",
         RemainingMs is { } leftMs ? $", {leftMs / 60_000}:{leftMs / 1000 % 60:D2} left" : "",
         LagMs is { } lagMs ? $", lag {lagMs / 1000.0:F1} s" : "");

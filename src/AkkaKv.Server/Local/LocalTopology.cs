@@ -107,7 +107,10 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
         return ExitCodes.Ok;
     }
 
-    /// <summary>Writes every process's configuration file and validates it together with --set, so that a wrong setting is reported once, and not in every process's log.</summary>
+    /// <summary>
+    /// Writes every process's configuration file and validates it together with --set, so that a wrong setting is reported once, and not in every process's
+    /// log.
+    /// </summary>
     private bool WriteConfiguration(LocalPlan plan, string directory)
     {
         var access = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };

@@ -9,7 +9,10 @@ public interface IShardAssignerHost
     /// <summary>Sends a data node its shard assignment.</summary>
     /// <param name="node">The data node that gets the assignment.</param>
     /// <param name="shardName">The node's new shard; empty to release it.</param>
-    /// <param name="nodes">The shard's nodes, its master first. When a node is released, the list is empty, unless it is a replica that leaves a shard without a quorum: then it lists the remaining nodes.</param>
+    /// <param name="nodes">
+    /// The shard's nodes, its master first. When a node is released, the list is empty, unless it is a replica that leaves a shard without a quorum: then it
+    /// lists the remaining nodes.
+    /// </param>
     void Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes);
 
     /// <summary>Sends a master the new member list of its quorum.</summary>

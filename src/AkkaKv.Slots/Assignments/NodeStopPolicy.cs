@@ -43,7 +43,8 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepair repair, Shard
             return NodeStopDecision.GoAndRelease;
         }
 
-        // Wait to see whether the shard's other nodes also ask to stop: if so, the shard needs every node until its slots have moved. Both waits are checked, because the node may have been asking long before this sentinel first heard it.
+        // Wait to see whether the shard's other nodes also ask to stop: if so, the shard needs every node until its slots have moved. Both waits are checked,
+        // because the node may have been asking long before this sentinel first heard it.
         if (waitedMs < times.StaggerMs + ShardAssignmentTimeouts.GatherMs || now - since < ShardAssignmentTimeouts.GatherMs)
         {
             return NodeStopDecision.Stay;

@@ -35,7 +35,10 @@ public sealed class ZonePlanner(int nodesPerShard)
         return layout.Free.Count > 0 ? Replace(layout)?.First : Lend(layout);
     }
 
-    /// <summary>Finds a shard that is one member short and may have lent a replica to another shard. Without a quorum, only a shard that is entirely in one zone lends replicas, so no other shard is considered.</summary>
+    /// <summary>
+    /// Finds a shard that is one member short and may have lent a replica to another shard. Without a quorum, only a shard that is entirely in one zone lends
+    /// replicas, so no other shard is considered.
+    /// </summary>
     public ShardWithZones? FindShort(ZoneLayout layout) => layout.Shards.FirstOrDefault(shard =>
         shard.Members.Count == nodesPerShard - 1 && shard.Members.Count >= LenderMembersMin && (shard.HasQuorum || Cost(shard, shard.Members[0]) > 0));
 

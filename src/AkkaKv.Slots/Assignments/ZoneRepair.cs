@@ -1,7 +1,11 @@
 namespace AkkaKv.Slots;
 
 /// <summary>Carries out the steps of the <see cref="ZonePlanner"/>, one at a time in the whole cluster.</summary>
-/// <remarks>Each instruction of a zone repair is derived from the current layout, so any sentinel can continue the repair. While a member is down, no step is taken and the normal rules refill the shards. Write safety does not depend on this class: a master changes its quorum safely whatever instructions it gets, and a quorum member refuses to leave.</remarks>
+/// <remarks>
+/// Each instruction of a zone repair is derived from the current layout, so any sentinel can continue the repair. While a member is down, no step is taken and
+/// the normal rules refill the shards. Write safety does not depend on this class: a master changes its quorum safely whatever instructions it gets, and a
+/// quorum member refuses to leave.
+/// </remarks>
 internal sealed class ZoneRepair(NodeRoster roster, ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {
     /// <summary>How long all shards must have been healthy before a zone repair step begins.</summary>
@@ -13,7 +17,10 @@ internal sealed class ZoneRepair(NodeRoster roster, ShardAssignmentTimeouts time
     /// <summary>A zone repair step that takes longer than this is suspended for the same time, so that its node can be assigned where it is needed.</summary>
     private const long StepMaxMs = 30 * 60_000;
 
-    /// <summary>The delay before a zone repair instruction is resent doubles each time, up to this many times, because a sentinel with a different view may be undoing it.</summary>
+    /// <summary>
+    /// The delay before a zone repair instruction is resent doubles each time, up to this many times, because a sentinel with a different view may be undoing
+    /// it.
+    /// </summary>
     private const int DoublingsMax = 10;
 
     private readonly ZoneLayoutReader _survey = new(roster, times, effects);

@@ -7,7 +7,9 @@ namespace AkkaKv.Benchmarks.Backups;
 /// <summary>Measures what a backup costs the cluster and its clients.</summary>
 internal static class BackupImpactBenchmark
 {
-    /// <summary>Measures one client's write latency at one master of a three-shard cluster with quorum writes, during a backup and for the same time without a backup.</summary>
+    /// <summary>
+    /// Measures one client's write latency at one master of a three-shard cluster with quorum writes, during a backup and for the same time without a backup.
+    /// </summary>
     public static void MeasureWaits(BackupOptions options)
     {
         using var cluster = new LocalClusterProcesses(options.Program, options.BasePort, "--shards", "3", "--set", "akkakv.persistence.save=");

@@ -169,7 +169,8 @@ internal sealed class FailoverTrials : IDisposable
         Await("a write", () => writer.Written > written);
         var gap = writer.TakeLongestGap().TotalMilliseconds;
 
-        // Prolong the outage. Sentinels treat a silence of up to three times down-after as a late reply, and after three late replies in a minute they would wait longer in every further trial.
+        // Prolong the outage. Sentinels treat a silence of up to three times down-after as a late reply, and after three late replies in a minute they would
+        // wait longer in every further trial.
         if (kind is FailoverKind.Stop or FailoverKind.Cut)
         {
             Thread.Sleep(TimeSpan.FromMilliseconds(2.5 * gap));

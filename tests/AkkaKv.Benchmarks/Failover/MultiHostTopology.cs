@@ -11,7 +11,9 @@ internal static class MultiHostTopology
 
     /// <summary>Builds the start info of each process of the topology.</summary>
     /// <param name="network">Provides the data nodes' hosts; the other processes run on its central host.</param>
-    /// <param name="options">The akkakv program and the router's loopback port. The sentinels' ports start at the router's port plus 11, as in the local topology.</param>
+    /// <param name="options">
+    /// The akkakv program and the router's loopback port. The sentinels' ports start at the router's port plus 11, as in the local topology.
+    /// </param>
     /// <param name="directory">The directory for all files of the processes.</param>
     public static IEnumerable<ProcessStartInfo> Plan(HostNetwork network, FailoverOptions options, string directory)
     {

@@ -12,8 +12,12 @@ internal static class IdleCostProbe
     public static int Execute(FootprintOptions options)
     {
         using var node = ServerProcess.StartAkkaKv(options.AkkaKvProgram);
-        using var redis = ComparedServerExecutables.IsAvailable(ComparedServerExecutables.Redis) ? ServerProcess.StartPeer(ComparedServerExecutables.Redis) : null;
-        using var valkey = ComparedServerExecutables.IsAvailable(ComparedServerExecutables.Valkey) ? ServerProcess.StartPeer(ComparedServerExecutables.Valkey) : null;
+        using var redis = ComparedServerExecutables.IsAvailable(ComparedServerExecutables.Redis)
+            ? ServerProcess.StartPeer(ComparedServerExecutables.Redis)
+            : null;
+        using var valkey = ComparedServerExecutables.IsAvailable(ComparedServerExecutables.Valkey)
+            ? ServerProcess.StartPeer(ComparedServerExecutables.Valkey)
+            : null;
         using var local = new LocalClusterProcesses(options.AkkaKvProgram, options.BasePort);
         ServerProcess[] servers = [.. new[] { node, redis, valkey }.OfType<ServerProcess>()];
         Thread.Sleep(options.Time);

@@ -2,7 +2,10 @@ using System.Numerics;
 
 namespace AkkaKv.Benchmarks.Latency;
 
-/// <summary>A histogram of latencies in nanoseconds. Each bucket is about 1/128 of its value wide, so percentiles are accurate to one percent for any number of samples. Adding a sample allocates nothing.</summary>
+/// <summary>
+/// A histogram of latencies in nanoseconds. Each bucket is about 1/128 of its value wide, so percentiles are accurate to one percent for any number of samples.
+/// Adding a sample allocates nothing.
+/// </summary>
 internal sealed class LatencyHistogram
 {
     // Base-2 logarithm of the number of buckets per power of two.

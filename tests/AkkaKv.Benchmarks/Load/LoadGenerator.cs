@@ -16,7 +16,9 @@ internal sealed record LoadResult(long Requests, double Seconds, double Generato
     public double Rate => Requests / Seconds;
 }
 
-/// <summary>Generates load like redis-benchmark: one thread drives many connections, and each connection sends a batch, awaits all its replies, and sends the next.</summary>
+/// <summary>
+/// Generates load like redis-benchmark: one thread drives many connections, and each connection sends a batch, awaits all its replies, and sends the next.
+/// </summary>
 internal sealed class LoadGenerator : IDisposable
 {
     private const int FillPipeline = 1000;

@@ -40,7 +40,9 @@ internal sealed class RequestBatch
 
     public int Replies { get; }
 
-    /// <summary>Returns the encoded batch that starts at the given request number. The bytes depend only on that number, so all connections can share one buffer.</summary>
+    /// <summary>
+    /// Returns the encoded batch that starts at the given request number. The bytes depend only on that number, so all connections can share one buffer.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public ReadOnlySpan<byte> From(long first)
     {

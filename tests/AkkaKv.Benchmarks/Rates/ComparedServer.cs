@@ -16,7 +16,10 @@ internal enum ComparedServerKind
     Floor,
 }
 
-/// <summary>One server of a comparison, with its data set and its clients. Its process is frozen except while it is being measured, so it cannot disturb the other servers.</summary>
+/// <summary>
+/// One server of a comparison, with its data set and its clients. Its process is frozen except while it is being measured, so it cannot disturb the other
+/// servers.
+/// </summary>
 internal sealed class ComparedServer : IDisposable
 {
     /// <summary>Above this processor time for a small request, a single round with deep pipelines would take seconds.</summary>
@@ -51,7 +54,9 @@ internal sealed class ComparedServer : IDisposable
 
     private int Keys => Math.Min(_options.Keys, Test.KeysMax);
 
-    /// <summary>The number of keys or elements that the server holds before each measurement. It must be enough that pops never find the data set empty.</summary>
+    /// <summary>
+    /// The number of keys or elements that the server holds before each measurement. It must be enough that pops never find the data set empty.
+    /// </summary>
     private long Stock =>
         Test.Effect == DataSetSizeEffect.Shrinks ? Math.Max(Keys, 10L * Math.Max(2 * _options.Requests, _options.Pipelines.Append(16).Max())) : Keys;
 

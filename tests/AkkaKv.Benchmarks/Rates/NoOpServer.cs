@@ -6,7 +6,10 @@ using AkkaKv.Benchmarks.Load;
 
 namespace AkkaKv.Benchmarks.Rates;
 
-/// <summary>A baseline server that executes nothing: it reads a batch, counts the asterisks that begin requests, and writes one OK for each. Its processor time is the kernel's overhead for any server, and its request rate is the load generator's limit.</summary>
+/// <summary>
+/// A baseline server that executes nothing: it reads a batch, counts the asterisks that begin requests, and writes one OK for each. Its processor time is the
+/// kernel's overhead for any server, and its request rate is the load generator's limit.
+/// </summary>
 internal static class NoOpServer
 {
     private const int ListenerTag = 0;

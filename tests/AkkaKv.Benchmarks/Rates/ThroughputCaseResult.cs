@@ -2,7 +2,9 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Rates;
 
-/// <summary>The measurements of one benchmark round on one server. Processor time is per request, summed over all threads; loads are fractions of one processor.</summary>
+/// <summary>
+/// The measurements of one benchmark round on one server. Processor time is per request, summed over all threads; loads are fractions of one processor.
+/// </summary>
 internal sealed record RoundMeasurement(
     double Seconds, double Rate, double ProcessorMicroseconds, double GeneratorLoad, double P50Ms, double P99Ms, double MaxMs)
 {

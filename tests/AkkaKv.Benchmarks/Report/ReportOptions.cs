@@ -25,7 +25,8 @@ internal sealed record ReportOptions(string AkkaKvProgram, string Output, Report
         var names = arguments.Choices("--sections", [.. ReportSection.All.Select(section => section.Name)]);
         var program = arguments.Text("--akkakv", "artifacts/akkakv/akkakv");
         var options = new ReportOptions(
-            ComparedServerExecutables.Find(program) ?? throw arguments.Wrong($"{program} is not there; run `dotnet cake --target=Publish`, or name the program."),
+            ComparedServerExecutables.Find(program) ?? throw arguments.Wrong(
+                $"{program} is not there; run `dotnet cake --target=Publish`, or name the program."),
             arguments.Text("--output", quick ? $"{KeptDirectory}/quick.md" : "docs/benchmarks.md"),
             [.. names.Select(name => ReportSection.All.Single(section => section.Name == name))], arguments.Flag("--again"), quick);
         arguments.End();

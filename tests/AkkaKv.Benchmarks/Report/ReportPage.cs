@@ -6,7 +6,10 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Report;
 
-/// <summary>The benchmark report: the template page.md, filled with the sections measured so far. Results are stored under a digest of the program and the setup, so a report never mixes two builds.</summary>
+/// <summary>
+/// The benchmark report: the template page.md, filled with the sections measured so far. Results are stored under a digest of the program and the setup, so a
+/// report never mixes two builds.
+/// </summary>
 internal sealed class ReportPage
 {
     private readonly ReportOptions _options;

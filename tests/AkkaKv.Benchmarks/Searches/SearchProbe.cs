@@ -5,7 +5,10 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Searches;
 
-/// <summary>Measures how the time of selective queries grows with the index size, how long slow search operations delay other clients, and how much an index slows down writes.</summary>
+/// <summary>
+/// Measures how the time of selective queries grows with the index size, how long slow search operations delay other clients, and how much an index slows down
+/// writes.
+/// </summary>
 internal static class SearchProbe
 {
     private static readonly (string Name, Func<int, string> Query)[] SelectiveQueries =

@@ -3,7 +3,9 @@ namespace AkkaKv.Benchmarks.SideBySide;
 /// <summary>The median of some rounds with its <see cref="Bounds"/>, which assume nothing about how the noise is distributed.</summary>
 internal sealed record Estimate(double Median, double Low, double High)
 {
-    /// <summary>The fewest rounds for a 95 % confidence interval of the median. With fewer, even the range from minimum to maximum has a lower confidence.</summary>
+    /// <summary>
+    /// The fewest rounds for a 95 % confidence interval of the median. With fewer, even the range from minimum to maximum has a lower confidence.
+    /// </summary>
     private const int ConfidentRoundsMin = 6;
 
     /// <summary>Describes the interval that is printed after a ratio.</summary>

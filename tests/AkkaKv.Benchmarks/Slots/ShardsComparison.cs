@@ -48,7 +48,9 @@ internal static class ShardsComparison
         var hasRedis = options.Keys >= KeysPerShard && options.Shards >= RedisMastersMin && RedisBenchmark.IsInstalled("redis-server")
             && RedisBenchmark.IsInstalled("redis-cli");
         using var redis = hasRedis ? ServerProcess.StartRedis() : null;
-        using var redisCluster = hasRedis ? new RedisCluster(options.Shards, options.BasePort + ((options.Shards + 1) * LocalClusterProcesses.ShardOffset)) : null;
+        using var redisCluster = hasRedis
+            ? new RedisCluster(options.Shards, options.BasePort + ((options.Shards + 1) * LocalClusterProcesses.ShardOffset))
+            : null;
         Console.WriteLine(
             $"Medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors; in brackets {Estimate.Bounds(options.Rounds)}.");
         var columns = hasRedis ? .. : ..^1;

@@ -4,7 +4,10 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Vectors;
 
-/// <summary>Compares vector search on the same vectors in AkkaKv's vector set, Redis's vector set and, without quantization, an AkkaKv search index. Each is queried at the smallest EF that gives 95% recall against an exact scan of its own stored vectors.</summary>
+/// <summary>
+/// Compares vector search on the same vectors in AkkaKv's vector set, Redis's vector set and, without quantization, an AkkaKv search index. Each is queried at
+/// the smallest EF that gives 95% recall against an exact scan of its own stored vectors.
+/// </summary>
 internal static class VectorComparison
 {
     private const int Queries = 500;

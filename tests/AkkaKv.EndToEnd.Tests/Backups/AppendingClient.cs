@@ -3,7 +3,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Backups;
 
-/// <summary>A client that appends increasing numbers, one at a time, to lists in many slots, and records when each was acknowledged. It never retries a request.</summary>
+/// <summary>
+/// A client that appends increasing numbers, one at a time, to lists in many slots, and records when each was acknowledged. It never retries a request.
+/// </summary>
 internal sealed class AppendingClient : IDisposable
 {
     private const int ListCount = 32;

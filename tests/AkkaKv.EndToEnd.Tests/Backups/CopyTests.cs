@@ -30,7 +30,8 @@ public sealed class CopyTests : IDisposable
 
     [RequiresProgram(ReferenceServer.Redis88Server, ReferenceServer.Redis88Cli)]
     [Trait(Suites.Name, Suites.Long)]
-    public Task A_copy_goes_on_while_redis_moves_slots_key_by_key_and_atomically() => CopyClusterAsync(ReferenceServer.Redis88, replicas: 0, async (source, _) =>
+    public Task A_copy_goes_on_while_redis_moves_slots_key_by_key_and_atomically() =>
+        CopyClusterAsync(ReferenceServer.Redis88, replicas: 0, async (source, _) =>
     {
         var (from, to) = (await IdAsync(source.Ports[1]), await IdAsync(source.Ports[2]));
         await source.RunClusterToolAsync("reshard", $"127.0.0.1:{source.Ports[0]}", "--cluster-from", from, "--cluster-to", to, "--cluster-slots", "100");

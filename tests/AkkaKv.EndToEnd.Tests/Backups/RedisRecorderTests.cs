@@ -126,7 +126,8 @@ public sealed class RedisRecorderTests : IDisposable
     private Task<RestorePoint> FollowAsync(int port)
     {
         var access = new ServerConnectionOptions { Address = new HostPort("127.0.0.1", port) };
-        _following = ReadAsync(() => new ClusterBackupRecorder(_loop, new ClusterFinder(_loop, access), access, _archive, new(), new JobProgress()).FollowAsync(_stop.Token))
+        _following = ReadAsync(
+            () => new ClusterBackupRecorder(_loop, new ClusterFinder(_loop, access), access, _archive, new(), new JobProgress()).FollowAsync(_stop.Token))
             .Unwrap();
         return AwaitPointAsync();
     }

@@ -7,7 +7,10 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// <summary>What redis_exporter and RedisInsight ask a server, and the fields of INFO that they show.</summary>
 public abstract class DashboardTests(ISharedServer server)
 {
-    /// <summary>The INFO fields that redis_exporter turns into metrics for a server without cluster mode, modules or sentinel. Left out are those that AkkaKv cannot report: copy-on-write after a fork, main-thread usage, and replication's network traffic.</summary>
+    /// <summary>
+    /// The INFO fields that redis_exporter turns into metrics for a server without cluster mode, modules or sentinel. Left out are those that AkkaKv cannot
+    /// report: copy-on-write after a fork, main-thread usage, and replication's network traffic.
+    /// </summary>
     private static readonly string[] ExportedFields =
     [
         "uptime_in_seconds", "process_id", "io_threads_active", "connected_clients", "blocked_clients", "maxclients", "tracking_clients",

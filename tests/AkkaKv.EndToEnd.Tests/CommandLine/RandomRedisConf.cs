@@ -144,7 +144,10 @@ internal sealed class RandomRedisConf
         return fitting.Length == 0 ? parameter.Show(new ServerSettings()) is { Length: > 0 } usual ? usual : "\"\"" : Pick(fitting);
     }
 
-    /// <summary>Whether AkkaKv accepts the parameter value. Accepted values test that Redis is not stricter than AkkaKv; the deliberately invalid lines test the reverse.</summary>
+    /// <summary>
+    /// Whether AkkaKv accepts the parameter value. Accepted values test that Redis is not stricter than AkkaKv; the deliberately invalid lines test the
+    /// reverse.
+    /// </summary>
     private static bool Takes(ConfigParameter parameter, string value)
     {
         string text = value is ['"', .. var inner, '"'] ? inner : value;

@@ -79,7 +79,10 @@ public sealed class RedisAndValkeyConfigFileTests : IDisposable
 
     private static string ProgramOf(string server, string role) => server == ReferenceServer.ValkeyServer ? $"valkey-{role}" : $"redis-{role}";
 
-    /// <summary>Returns the configuration file that a server's package ships, without its addresses and paths. Valkey's package ships none, so its directives are passed in. Empty if this user may not read Debian's file.</summary>
+    /// <summary>
+    /// Returns the configuration file that a server's package ships, without its addresses and paths. Valkey's package ships none, so its directives are passed
+    /// in. Empty if this user may not read Debian's file.
+    /// </summary>
     private static string Shipped(string server, string inDebian, string inConda, string ofValkey)
     {
         string program = InstalledPrograms.Find(server)!;

@@ -20,7 +20,9 @@ public sealed class RedisDirectivesTests : IDisposable
         "tls-protocols", "tls-session-caching", "tls-key-file-pass", "tls-client-key-file-pass", "activedefrag", "oom-score-adj-values",
     ];
 
-    /// <summary>Parameter values that are not compared: useless ones that only one server rejects, and words whose letters are keyspace event classes of Redis 8.</summary>
+    /// <summary>
+    /// Parameter values that are not compared: useless ones that only one server rejects, and words whose letters are keyspace event classes of Redis 8.
+    /// </summary>
     private static readonly HashSet<string> Odd =
     [
         "dbfilename \"\"", "tls-replication yes", "notify-keyspace-events local", "notify-keyspace-events no",

@@ -2,7 +2,9 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.CommandLine;
 
-/// <summary>With <c>syslog-enabled yes</c>, <c>syslog-ident</c> and <c>syslog-facility</c>, log lines also go to syslog, in the same form as redis-server's.</summary>
+/// <summary>
+/// With <c>syslog-enabled yes</c>, <c>syslog-ident</c> and <c>syslog-facility</c>, log lines also go to syslog, in the same form as redis-server's.
+/// </summary>
 public sealed class SyslogTests : IDisposable
 {
     private static readonly string Executable = TestProcess.Program;

@@ -22,7 +22,8 @@ public sealed class AccessDifferentialTests
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
-    public void Users_rules_and_refusals_are_those_of_redis_server(int seed, int respVersion) => Compare(ReferenceServer.Redis70, seed, respVersion, StepsPerSeed);
+    public void Users_rules_and_refusals_are_those_of_redis_server(int seed, int respVersion) =>
+        Compare(ReferenceServer.Redis70, seed, respVersion, StepsPerSeed);
 
     [RequiresProgramTheory(ReferenceServer.Redis88Server)]
     [MemberData(nameof(Seeds))]

@@ -26,7 +26,8 @@ public sealed partial class BlockingDifferentialTests
 
     [RequiresProgramTheory(ReferenceServer.Redis88Server)]
     [MemberData(nameof(Seeds))]
-    public void Every_connection_gets_the_same_replies_at_the_same_steps_as_from_redis_8(int seed, int respVersion) => Compare(ReferenceServer.Redis88, seed, respVersion);
+    public void Every_connection_gets_the_same_replies_at_the_same_steps_as_from_redis_8(int seed, int respVersion) =>
+        Compare(ReferenceServer.Redis88, seed, respVersion);
 
     private static void Compare(ReferenceServer peer, int seed, int respVersion)
     {
@@ -85,7 +86,10 @@ public sealed partial class BlockingDifferentialTests
             Comparable(peer, PropagatedCommands.Parse(node.Replication.PropagatedBytes)));
     }
 
-    /// <summary>Formats a replication stream for comparison. Redis 8 sends SELECT after MULTI and AkkaKv before it, so for Redis 8 each command is labelled with its database instead.</summary>
+    /// <summary>
+    /// Formats a replication stream for comparison. Redis 8 sends SELECT after MULTI and AkkaKv before it, so for Redis 8 each command is labelled with its
+    /// database instead.
+    /// </summary>
     private static IEnumerable<string> Comparable(ReferenceServer peer, List<Request> stream)
     {
         string database = "";

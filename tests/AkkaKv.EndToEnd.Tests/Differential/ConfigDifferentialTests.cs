@@ -15,7 +15,10 @@ public sealed class ConfigDifferentialTests
     /// <summary>Parameters that are fixed only in AkkaKv, depend on Redis's allocator, or are only needed by Redis Cluster.</summary>
     private static readonly string[] Incomparable = ["bind", "port", "dir", "dbfilename", "activedefrag", "cluster-announce-hostname"];
 
-    /// <summary>Parameters that are not compared with Redis 8: it validates these addresses, names and limits more strictly than 7.0, and words the values for slot statistics differently.</summary>
+    /// <summary>
+    /// Parameters that are not compared with Redis 8: it validates these addresses, names and limits more strictly than 7.0, and words the values for slot
+    /// statistics differently.
+    /// </summary>
     private static readonly string[] IncomparableWithRedis8 = ["cluster-announce-ip", "cluster-announce-human-nodename", "locale-collate", "maxmemory-samples",
         "cluster-slot-stats-enabled"];
 

@@ -65,7 +65,9 @@ internal sealed class DifferentialRun : IDisposable
         _control.Dispose();
     }
 
-    /// <summary>Compares replication streams by replaying them on an empty engine, because AkkaKv propagates older command forms than Redis 8 and Valkey do.</summary>
+    /// <summary>
+    /// Compares replication streams by replaying them on an empty engine, because AkkaKv propagates older command forms than Redis 8 and Valkey do.
+    /// </summary>
     private string? ReplayDifference(EngineUnderTest engine, List<Request> stream, string whose)
     {
         using EngineUnderTest replica = new(_redis.Peer.Version);
@@ -152,7 +154,10 @@ internal sealed class DifferentialRun : IDisposable
         return null;
     }
 
-    /// <summary>Whether two replies differ only by a value's encoding. In Redis 8 and Valkey a string's encoding depends on its earlier keys, and that of a list near the size limit on how its nodes were split. <see cref="EncodingDifferentialTests"/> compares the cases with exact rules.</summary>
+    /// <summary>
+    /// Whether two replies differ only by a value's encoding. In Redis 8 and Valkey a string's encoding depends on its earlier keys, and that of a list near
+    /// the size limit on how its nodes were split. <see cref="EncodingDifferentialTests"/> compares the cases with exact rules.
+    /// </summary>
     private bool DiffersByLayout(Request request, ReadOnlySpan<byte> expected, ReadOnlySpan<byte> actual)
     {
         if (_redis.Peer == ReferenceServer.Redis70 || request.Name != "OBJECT")

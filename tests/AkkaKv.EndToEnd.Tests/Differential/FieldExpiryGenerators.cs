@@ -31,7 +31,9 @@ internal static class FieldExpiryGenerators
 
     /// <summary>Orders a command's fields and options. Valkey requires the fields last.</summary>
     private static IEnumerable<byte[]> Arrange(ArgumentPool pool, byte[][] fields, params byte[][][] options) =>
-        pool.Peer == ReferenceServer.Valkey ? [.. NewerStringGenerators.Shuffled(pool, options), .. fields] : NewerStringGenerators.Shuffled(pool, [fields, .. options]);
+        pool.Peer == ReferenceServer.Valkey
+            ? [.. NewerStringGenerators.Shuffled(pool, options), .. fields]
+            : NewerStringGenerators.Shuffled(pool, [fields, .. options]);
 
     private static byte[] Field(ArgumentPool pool) => ArgumentPool.Bytes(pool.Pick("f0", "1", "f2", "3", "f4"));
 

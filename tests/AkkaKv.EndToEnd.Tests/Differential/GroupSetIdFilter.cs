@@ -1,6 +1,9 @@
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Removes the XGROUP SETID with which AkkaKv, like Redis 8, propagates a consumer group's entries-read counter after the XCLAIMs of an XREADGROUP. Redis 7.0 does not send it.</summary>
+/// <summary>
+/// Removes the XGROUP SETID with which AkkaKv, like Redis 8, propagates a consumer group's entries-read counter after the XCLAIMs of an XREADGROUP. Redis 7.0
+/// does not send it.
+/// </summary>
 internal static class GroupSetIdFilter
 {
     /// <summary>

@@ -31,7 +31,10 @@ internal static class HyperLogLogGenerators
         pool => pool.Chance(30) ? [pool.Word("SETRANGE"), pool.Key(), pool.Number(0, 16), pool.Binary(1)] : [pool.Word("DEL"), pool.Key()],
     ];
 
-    /// <summary>HyperLogLog generators for runs that replay the replication stream. A damaged value gets only one element per PFADD: in Redis and AkkaKv, a PFADD that fails halfway keeps the elements added so far but propagates nothing.</summary>
+    /// <summary>
+    /// HyperLogLog generators for runs that replay the replication stream. A damaged value gets only one element per PFADD: in Redis and AkkaKv, a PFADD that
+    /// fails halfway keeps the elements added so far but propagates nothing.
+    /// </summary>
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Replayable =
     [
         .. Harmless,
@@ -55,7 +58,10 @@ internal static class HyperLogLogGenerators
         }
     }
 
-    /// <summary>Generates a sparse HyperLogLog from random run-length opcodes, which seldom cover the registers exactly. No opcode is truncated, because Redis would then read past the value's end.</summary>
+    /// <summary>
+    /// Generates a sparse HyperLogLog from random run-length opcodes, which seldom cover the registers exactly. No opcode is truncated, because Redis would
+    /// then read past the value's end.
+    /// </summary>
     private static byte[] Imitation(ArgumentPool pool)
     {
         byte[] header = ArgumentPool.Bytes("HYLL\x01\0\0\0\0\0\0\0\0\0\0\x80");

@@ -1,6 +1,9 @@
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Generates random key and expiry commands. RANDOMKEY is left out, because it deletes whichever expired keys it happens to pick, which differ between the servers.</summary>
+/// <summary>
+/// Generates random key and expiry commands. RANDOMKEY is left out, because it deletes whichever expired keys it happens to pick, which differ between the
+/// servers.
+/// </summary>
 internal static class KeyGenerators
 {
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All =

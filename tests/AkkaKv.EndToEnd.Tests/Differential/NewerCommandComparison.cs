@@ -96,7 +96,10 @@ internal sealed class NewerCommandComparison(RealRedis redis, int respVersion, s
         return reply;
     }
 
-    /// <summary>Describes every key with its value and field expiries. For a key's own expiry only its presence is shown, as in DEBUG DIGEST, because the servers' clocks differ.</summary>
+    /// <summary>
+    /// Describes every key with its value and field expiries. For a key's own expiry only its presence is shown, as in DEBUG DIGEST, because the servers'
+    /// clocks differ.
+    /// </summary>
     private static string Data(TestNode node)
     {
         StringBuilder data = new(node.Line("DEBUG DIGEST"));

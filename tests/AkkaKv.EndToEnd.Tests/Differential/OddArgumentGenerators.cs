@@ -5,7 +5,10 @@ using AkkaKv.Tests.Commands;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Generates each command's sample request with one mistake or oddity: an out-of-range number, another key, another command's keyword, a repeated option, or a missing or extra argument.</summary>
+/// <summary>
+/// Generates each command's sample request with one mistake or oddity: an out-of-range number, another key, another command's keyword, a repeated option, or a
+/// missing or extra argument.
+/// </summary>
 internal static class OddArgumentGenerators
 {
     private static readonly CommandGroup[] Groups =

@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Keeps generated requests within the syntax of the server being compared with. AkkaKv accepts the commands and options of all Redis and Valkey versions, so replies to other requests would differ.</summary>
+/// <summary>
+/// Keeps generated requests within the syntax of the server being compared with. AkkaKv accepts the commands and options of all Redis and Valkey versions, so
+/// replies to other requests would differ.
+/// </summary>
 internal static class PeerSyntax
 {
     /// <summary>Whether Redis has the request's command and options at that version, by the versions that the command table names.</summary>
@@ -20,7 +23,9 @@ internal static class PeerSyntax
     /// <summary>Whether something that exists since <paramref name="since"/> is missing at that version.</summary>
     public static bool IsNewer(string since, RedisVersion version) => Version.TryParse(since, out Version? first) && first > Version.Parse(version.Number());
 
-    /// <summary>Rewrites a generated command that accidentally uses syntax of another Redis or Valkey version, or that would trigger a known bug in the compared server.</summary>
+    /// <summary>
+    /// Rewrites a generated command that accidentally uses syntax of another Redis or Valkey version, or that would trigger a known bug in the compared server.
+    /// </summary>
     public static void Adapt(ReferenceServer peer, List<byte[]> arguments)
     {
         string name = Encoding.Latin1.GetString(arguments[0]).ToUpperInvariant();
@@ -34,7 +39,8 @@ internal static class PeerSyntax
             // Only Valkey takes a start without an end, and it has another error than Redis for a bad one.
             arguments.Add("-1"u8.ToArray());
         }
-        else if (name == "LSET" && arguments.Count > 2 && peer != ReferenceServer.Redis70 && DecimalNumber.TryParse(arguments[2], out long index) && index != (int)index)
+        else if (name == "LSET" && arguments.Count > 2 && peer != ReferenceServer.Redis70 && DecimalNumber.TryParse(arguments[2], out long index)
+            && index != (int)index)
         {
             // Redis 8 and Valkey truncate the index to 32 bits and overwrite another element. AkkaKv refuses it as out of range.
             arguments[2] = "2147483647"u8.ToArray();

@@ -1,6 +1,9 @@
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Rewrites Redis 7.0's replication stream so that it can be compared verbatim with AkkaKv's. Redis 7.0 propagates some unusual commands unchanged, while AkkaKv uses forms that Redis 8 and Valkey also accept. <see cref="Replication.PeerDataTests"/> checks the effect of those forms.</summary>
+/// <summary>
+/// Rewrites Redis 7.0's replication stream so that it can be compared verbatim with AkkaKv's. Redis 7.0 propagates some unusual commands unchanged, while
+/// AkkaKv uses forms that Redis 8 and Valkey also accept. <see cref="Replication.PeerDataTests"/> checks the effect of those forms.
+/// </summary>
 internal static class PortableCommandRewriter
 {
     public static List<Request> Of(List<Request> stream)

@@ -61,7 +61,9 @@ internal sealed class ReplicationTap : IDisposable
         return ReadUntil(marker);
     }
 
-    /// <summary>Discards everything propagated so far. The next propagated command is preceded by a SELECT, unless it is for <paramref name="database"/>.</summary>
+    /// <summary>
+    /// Discards everything propagated so far. The next propagated command is preceded by a SELECT, unless it is for <paramref name="database"/>.
+    /// </summary>
     public void Skip(RawConnection control, int database, string marker)
     {
         control.Execute([Request.Of("SELECT", $"{database}")]);

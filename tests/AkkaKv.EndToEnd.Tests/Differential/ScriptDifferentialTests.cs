@@ -35,7 +35,8 @@ public sealed class ScriptDifferentialTests
         DifferentialRun run = new(redis, respVersion, ["GET"]);
 
         // With a newer peer the stream is replayed and compared with the data, which a script can make differ on purpose.
-        IEnumerable<string> scripts = ReadScripts(file).Where(script => peer == ReferenceServer.Redis70 || !script.Contains("REPL_NONE", StringComparison.Ordinal));
+        IEnumerable<string> scripts = ReadScripts(file)
+            .Where(script => peer == ReferenceServer.Redis70 || !script.Contains("REPL_NONE", StringComparison.Ordinal));
         Step[] steps = [.. scripts.Select(script => new Step([Request.Of("EVAL", script, "2", "k1", "k2", "first", "2")]))];
         if (run.Difference(steps) is null)
         {

@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Generates random set commands, and a few that overwrite their keys. Random pops are only generated if the set has one member or all members are popped; otherwise the two servers would be left with different sets.</summary>
+/// <summary>
+/// Generates random set commands, and a few that overwrite their keys. Random pops are only generated if the set has one member or all members are popped;
+/// otherwise the two servers would be left with different sets.
+/// </summary>
 internal static class SetGenerators
 {
     private const string SingleKey = "single";

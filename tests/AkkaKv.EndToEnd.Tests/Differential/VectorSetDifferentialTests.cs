@@ -200,7 +200,9 @@ public sealed class VectorSetDifferentialTests
         Assert.True(theirs.Kind == ours.Kind && AreAlike(left, right), $"{string.Join(' ', request)}\nexpected {theirs}\nactual   {ours}");
     }
 
-    /// <summary>Normalises a reply for comparison: drops the parts that depend on the HNSW graph, and the order of elements whose scores may be equal.</summary>
+    /// <summary>
+    /// Normalises a reply for comparison: drops the parts that depend on the HNSW graph, and the order of elements whose scores may be equal.
+    /// </summary>
     private static IReadOnlyList<RespValue> Comparable(string[] request, RespValue reply)
     {
         if (reply.Kind is not (RespKind.Array or RespKind.Map))

@@ -2,7 +2,10 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Helm;
 
-/// <summary>Tests the shell scripts of the Helm chart's pods, with stubs for the programs that they call. Each sentinel is simulated by a file that holds its awaits-restore value.</summary>
+/// <summary>
+/// Tests the shell scripts of the Helm chart's pods, with stubs for the programs that they call. Each sentinel is simulated by a file that holds its
+/// awaits-restore value.
+/// </summary>
 public sealed class ChartScriptTests : IDisposable
 {
     private const string RedisCli = """

@@ -7,7 +7,9 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.EndToEnd.Tests.Operations;
 
-/// <summary>Tests Hyperion serialization in the real akkakv executable, which cannot generate code at run time. The test acts as the node that serves the status page.</summary>
+/// <summary>
+/// Tests Hyperion serialization in the real akkakv executable, which cannot generate code at run time. The test acts as the node that serves the status page.
+/// </summary>
 public sealed class SentinelOutlookTests
 {
     private const string Secret = "not-a-secret";

@@ -4,7 +4,10 @@ using AkkaKv.EndToEnd.Tests.Persistence;
 
 namespace AkkaKv.EndToEnd.Tests.Released;
 
-/// <summary>Opens data directories written by released versions. Each is stored in a folder together with its expected content. They were written by a process named <c>node</c>; an unnamed process used its address as its name.</summary>
+/// <summary>
+/// Opens data directories written by released versions. Each is stored in a folder together with its expected content. They were written by a process named
+/// <c>node</c>; an unnamed process used its address as its name.
+/// </summary>
 public sealed class ReleasedDirectoryTests : IDisposable
 {
     private readonly TestDirectory _directory = new();

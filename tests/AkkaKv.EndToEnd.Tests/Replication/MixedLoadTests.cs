@@ -2,7 +2,10 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>Tests replication chains of Redis and AkkaKv servers under random writes of all types, while their links are cut at random. In the end all servers must have the same data. Set AKKAKV_REPLICATION_SEEDS to run more than one seed.</summary>
+/// <summary>
+/// Tests replication chains of Redis and AkkaKv servers under random writes of all types, while their links are cut at random. In the end all servers must have
+/// the same data. Set AKKAKV_REPLICATION_SEEDS to run more than one seed.
+/// </summary>
 public sealed class MixedLoadTests
 {
     private const int Commands = 6000;

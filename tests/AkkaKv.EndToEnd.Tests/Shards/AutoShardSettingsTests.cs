@@ -145,7 +145,8 @@ public sealed class AutoShardSettingsTests : IDisposable
 
         string id = (await RespConnection.OnceAsync(port, "CLUSTER", "MYID")).Text;
 
-        // Wait until every sentinel knows the new node, because each sends its own view to the data nodes. redis-cli gives up at a data node that does not list the new one.
+        // Wait until every sentinel knows the new node, because each sends its own view to the data nodes. redis-cli gives up at a data node that does not list
+        // the new one.
         foreach (int number in (int[])[1, 2, 3])
         {
             await Eventually.TrueAsync("the newcomer at every sentinel", async () =>

@@ -15,7 +15,11 @@ public enum LinearizationSearchOutcome
     Undecided,
 }
 
-/// <summary>Searches for a linearization of concurrent operations on one key: an order in which each takes effect between its start and end, and each reply matches a sequential register. Uses Wing and Gong's algorithm with Lowe's cache of visited states ("Testing for linearizability", 2016). An operation of unknown outcome may take effect at any time after its start, or never.</summary>
+/// <summary>
+/// Searches for a linearization of concurrent operations on one key: an order in which each takes effect between its start and end, and each reply matches a
+/// sequential register. Uses Wing and Gong's algorithm with Lowe's cache of visited states ("Testing for linearizability", 2016). An operation of unknown
+/// outcome may take effect at any time after its start, or never.
+/// </summary>
 public sealed class LinearizationSearch
 {
     private const long Never = long.MaxValue;

@@ -5,7 +5,10 @@ namespace AkkaKv.Proof.Soak;
 /// <param name="Seed">The random seed that determines the faults, their victims and times, and the clients' operations.</param>
 /// <param name="Replicas">Number of replicas.</param>
 /// <param name="Sentinels">Number of sentinels.</param>
-/// <param name="Links">Whether every process is behind a proxy that can inject network faults. If not, the addresses are those of <c>akkakv local</c>, and there are no network faults.</param>
+/// <param name="Links">
+/// Whether every process is behind a proxy that can inject network faults. If not, the addresses are those of <c>akkakv local</c>, and there are no network
+/// faults.
+/// </param>
 /// <param name="Faults">Names of the faults to draw from; empty for all.</param>
 /// <param name="PaceMs">Mean time between two operations of one client, in milliseconds.</param>
 /// <param name="GapMaxMs">The longest time without any acknowledged write through the router that still passes, in milliseconds.</param>

@@ -71,7 +71,10 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
         }
     }
 
-    /// <summary>Stops the guardian actor, which is the last step of <see cref="ActorSystem.Terminate"/>. The earlier steps are skipped, because they run as tasks and only concern remoting.</summary>
+    /// <summary>
+    /// Stops the guardian actor, which is the last step of <see cref="ActorSystem.Terminate"/>. The earlier steps are skipped, because they run as tasks and
+    /// only concern remoting.
+    /// </summary>
     public void Terminate(ActorSystem system, Action terminated)
     {
         Watch(system, terminated);

@@ -221,7 +221,8 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
         Assert.Equal(expected, DataOf(World));
     }
 
-    private void Do(ClusterSimulation cluster, params string[] lines) => Assert.All(lines, line => Assert.False(Call(EntryOf(cluster), line.Split(' ')).IsError));
+    private void Do(ClusterSimulation cluster, params string[] lines) =>
+        Assert.All(lines, line => Assert.False(Call(EntryOf(cluster), line.Split(' ')).IsError));
 
     private void Create() =>
         Run((loop, stop) => BackupJob.CreateAsync(loop, AccessTo(World), new DirectoryStore(loop, Archive), new RecorderOptions(), new JobProgress(), stop));

@@ -5,7 +5,10 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Checks that after an operator accepts a data loss, the node with the most data becomes master, so that its keys survive. The clients' checkers cannot see this, because they allow any loss at that time.</summary>
+/// <summary>
+/// Checks that after an operator accepts a data loss, the node with the most data becomes master, so that its keys survive. The clients' checkers cannot see
+/// this, because they allow any loss at that time.
+/// </summary>
 internal sealed class AcceptedLossChecker(ClusterSimulation world)
 {
     private const long AnswerMaxMs = 6_000;

@@ -141,7 +141,9 @@ internal sealed partial class MemberStateChecker
     {
         public string Name => name;
 
-        /// <summary>The largest replication offset of the member's current data that it has acknowledged to a master, or has reported as intact at startup.</summary>
+        /// <summary>
+        /// The largest replication offset of the member's current data that it has acknowledged to a master, or has reported as intact at startup.
+        /// </summary>
         public long Confirmed { get; set; }
 
         /// <summary>The confirmed offset before the last start. Log lines arrive late, so the startup line is compared with this value.</summary>

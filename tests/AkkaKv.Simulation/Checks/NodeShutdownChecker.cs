@@ -6,7 +6,11 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Checks node shutdown with <c>shards = ["*"]</c>. A node that gets SIGTERM must wait as long as it can reach a sentinel or a node of another shard. Nodes that get SIGTERM together must not leave a shard with slots without a majority. The simulated operator restarts such nodes, so no other check would notice an early exit.</summary>
+/// <summary>
+/// Checks node shutdown with <c>shards = ["*"]</c>. A node that gets SIGTERM must wait as long as it can reach a sentinel or a node of another shard. Nodes
+/// that get SIGTERM together must not leave a shard with slots without a majority. The simulated operator restarts such nodes, so no other check would notice
+/// an early exit.
+/// </summary>
 internal sealed class NodeShutdownChecker
 {
     /// <summary>Signals within this time count as simultaneous. The manual allows a second.</summary>

@@ -69,7 +69,10 @@ internal sealed class PermanentFaultCheck(Fault fault)
         scene.RepairAll();
     }
 
-    /// <summary>Whether the master's only problem is that the sentinels' lease messages do not reach its cluster port. It still answers and reports to them, so they cannot detect this, and no failover is promised.</summary>
+    /// <summary>
+    /// Whether the master's only problem is that the sentinels' lease messages do not reach its cluster port. It still answers and reports to them, so they
+    /// cannot detect this, and no failover is promised.
+    /// </summary>
     private static bool OnlyMissesLeases(ClusterSimulation world, Host master) => world.SentinelHosts.Any(sentinel =>
         world.Fabric.Check(sentinel.Address, master.Address, Topology.ClusterPort) != PacketFate.Open
         && world.Fabric.Check(master.Address, sentinel.Address, Topology.ClusterPort) == PacketFate.Open

@@ -188,7 +188,10 @@ internal sealed record ClusterOptions
         + $"drift {ClockDriftMax}, date error {DateErrorMaxMs} ms, {ClockReadingNs} ns per clock reading, background work within {BackgroundDelayMaxUs} us, "
         + $"{Weather}\n{Workload}";
 
-    /// <summary>Randomly enables rarely used features. Bulk writes need a cluster without an append-only file, to stay cheap, and with a quorum, so that the network's speed limits their rate.</summary>
+    /// <summary>
+    /// Randomly enables rarely used features. Bulk writes need a cluster without an append-only file, to stay cheap, and with a quorum, so that the network's
+    /// speed limits their rate.
+    /// </summary>
     private static ClusterOptions DrawRareEvents(ClusterOptions options, SimulationRandom random)
     {
         var hasBulkWriter = random.Chance(0.6)

@@ -84,7 +84,9 @@ internal sealed class ClusterSimulation : IDisposable
 
     public NetworkFabric Fabric { get; }
 
-    /// <summary>The liveness beacons of every simulated process that has ever run. A beacon lets other processes on the same kernel see whether its owner is alive.</summary>
+    /// <summary>
+    /// The liveness beacons of every simulated process that has ever run. A beacon lets other processes on the same kernel see whether its owner is alive.
+    /// </summary>
     public List<SimulatedBeacons> Beacons { get; } = [];
 
     public SimulatedCluster Membership { get; }
@@ -117,7 +119,10 @@ internal sealed class ClusterSimulation : IDisposable
     /// <summary>All clusters that share this one's time, itself included.</summary>
     public IReadOnlyList<ClusterSimulation> Sites => _sites;
 
-    /// <summary>Adds another cluster on a separate network, which only the backup tools can reach. It shares the first cluster's time, trace and statistics, and is disposed with it.</summary>
+    /// <summary>
+    /// Adds another cluster on a separate network, which only the backup tools can reach. It shares the first cluster's time, trace and statistics, and is
+    /// disposed with it.
+    /// </summary>
     public ClusterSimulation AddSite(ClusterOptions options, SimulationRandom random) => new(options, random, TraceLevel.None, _first);
 
     /// <summary>Starts the cluster's processes, in random order.</summary>

@@ -3,7 +3,10 @@ namespace AkkaKv.Simulation.Clusters;
 /// <summary>Regression seeds that must keep producing the same simulations when features are added.</summary>
 internal static class PinnedSeeds
 {
-    /// <summary>Regression seeds whose simulations never use commands newer than Redis 7.0. Adding a seed here can change its simulation, so new failing seeds go into <see cref="Tests.ClusterTests"/>.</summary>
+    /// <summary>
+    /// Regression seeds whose simulations never use commands newer than Redis 7.0. Adding a seed here can change its simulation, so new failing seeds go into
+    /// <see cref="Tests.ClusterTests"/>.
+    /// </summary>
     public static IReadOnlyList<ulong> WithOlderCommands { get; } =
     [
         73, 363, 499, 531, 684, 1912, 100040, 100230, 100331, 100351, 100390, 100466, 100504, 100650, 300025, 300043, 300056, 300133, 400045, 500185,

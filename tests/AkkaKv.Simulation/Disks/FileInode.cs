@@ -134,7 +134,9 @@ internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) :
         }
     }
 
-    /// <summary>Sets the file's durable length, and copies the given sectors from the page cache to the device, up to the offset <paramref name="end"/>.</summary>
+    /// <summary>
+    /// Sets the file's durable length, and copies the given sectors from the page cache to the device, up to the offset <paramref name="end"/>.
+    /// </summary>
     private void WriteBack(IEnumerable<int> sectors, int end, int length)
     {
         Resize(_durable, Math.Min(_cutAt, _durable.Count));

@@ -77,7 +77,10 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
         BootId = NewBootId(random);
     }
 
-    /// <summary>Schedules a crash: calls <paramref name="crash"/> once, during the nth next disk call of the kind <paramref name="point"/>, where n is <paramref name="operations"/>; for 0, at once. That disk call still returns normally. <see cref="Unmount"/> cancels the crash.</summary>
+    /// <summary>
+    /// Schedules a crash: calls <paramref name="crash"/> once, during the nth next disk call of the kind <paramref name="point"/>, where n is
+    /// <paramref name="operations"/>; for 0, at once. That disk call still returns normally. <see cref="Unmount"/> cancels the crash.
+    /// </summary>
     public void CrashAfter(int operations, Action crash, CrashPoint point = CrashPoint.AfterCall)
     {
         (_operationsBeforeCrash, _crash, _crashPoint) = (operations, crash, point);

@@ -22,7 +22,9 @@ internal sealed class SimulationRandom(ulong seed)
 
     public T Pick<T>(params ReadOnlySpan<T> choices) => choices[(int)Between(0, choices.Length - 1)];
 
-    /// <summary>Creates an independent random generator, so that an extra random number used in one part of the simulation does not change all other parts.</summary>
+    /// <summary>
+    /// Creates an independent random generator, so that an extra random number used in one part of the simulation does not change all other parts.
+    /// </summary>
     public SimulationRandom Fork() => new(Next());
 
     public byte[] Bytes(int count)

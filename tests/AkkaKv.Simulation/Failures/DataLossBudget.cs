@@ -93,7 +93,10 @@ internal sealed class DataLossBudget
     private bool IsLending(IReadOnlyList<string> members) =>
         _world.Options is { Layout: Layout.FoundShards, Zones.Length: > 0 } && members.Count == _world.Options.NodesPerShard - 1;
 
-    /// <summary>Whether another node of a declared shard has never been admitted to the quorum. Like a node that has lost its files, it does not count towards the majority.</summary>
+    /// <summary>
+    /// Whether another node of a declared shard has never been admitted to the quorum. Like a node that has lost its files, it does not count towards the
+    /// majority.
+    /// </summary>
     private bool AwaitsMember(Host node) =>
         _world.Options.Layout == Layout.DeclaredShards
             && _world.DataHosts.Any(other => other != node && other.Plan.Shard == node.Plan.Shard && !_admitted.Contains(other));

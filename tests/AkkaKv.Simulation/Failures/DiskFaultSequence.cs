@@ -2,7 +2,10 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Failures;
 
-/// <summary>A sequence of faults at one host: its disk misbehaves, other events make it write its files, and then it crashes. Independent random faults seldom line up like this, but a disk fault only shows after a write and a restart. When one sequence ends, the next begins.</summary>
+/// <summary>
+/// A sequence of faults at one host: its disk misbehaves, other events make it write its files, and then it crashes. Independent random faults seldom line up
+/// like this, but a disk fault only shows after a write and a restart. When one sequence ends, the next begins.
+/// </summary>
 internal sealed class DiskFaultSequence(FaultContext scene, Host victim, Queue<string> steps)
 {
     public static readonly Fault[] All = [new("disk-chain", (scene, _) => PlanNext(scene)) { ChanceMin = 0.25, LastsAllRound = true }];

@@ -66,7 +66,10 @@ internal static class FileFaults
         return true;
     }
 
-    /// <summary>Whether a node's data files are known to be intact: the node is serving, and no earlier fault may have cost it writes. Such files do not end in a partial write.</summary>
+    /// <summary>
+    /// Whether a node's data files are known to be intact: the node is serving, and no earlier fault may have cost it writes. Such files do not end in a
+    /// partial write.
+    /// </summary>
     private static bool IsSound(FaultContext scene, Host host) => !scene.Budget.IsSuspect(host) && scene.World.Monitoring.InfoOf(host) is { IsAtWork: true };
 
     private static List<string> ListAppendOnlyFiles(Host host)

@@ -89,7 +89,10 @@ internal static class NetworkFaults
 
     private static void Stall(FaultContext scene, SimulatedTcpEndpoint end) => end.Stall(1000 * Math.Min(scene.DrawDurationMs(), 5_000));
 
-    /// <summary>Stalls the replication stream or its acknowledgements for some seconds at all replicas of a master. Clients that wait for the quorum time out, but the master usually keeps its role, so their writes survive.</summary>
+    /// <summary>
+    /// Stalls the replication stream or its acknowledgements for some seconds at all replicas of a master. Clients that wait for the quorum time out, but the
+    /// master usually keeps its role, so their writes survive.
+    /// </summary>
     private static bool StallReplication(FaultContext scene, Host host)
     {
         var shard = scene.GroupOf(host);

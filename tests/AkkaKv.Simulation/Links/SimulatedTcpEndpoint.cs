@@ -16,7 +16,8 @@ internal sealed class SimulatedTcpEndpoint
     private bool _isTransmitting;
     private bool _hasVanished;
 
-    private SimulatedTcpEndpoint(NetworkFabric fabric, string host, int port, int servicePort) => (_fabric, Host, Port, _servicePort) = (fabric, host, port, servicePort);
+    private SimulatedTcpEndpoint(NetworkFabric fabric, string host, int port, int servicePort) =>
+        (_fabric, Host, Port, _servicePort) = (fabric, host, port, servicePort);
 
     /// <summary>Bytes, the end of the stream or a reset have arrived, or there is room to send again.</summary>
     public event Action? Changed;
@@ -44,9 +45,11 @@ internal sealed class SimulatedTcpEndpoint
     /// <summary>Extra delay for this end's bytes, on top of the network's usual delay.</summary>
     public long ExtraDelayUs { get; set; }
 
-    public static (SimulatedTcpEndpoint Client, SimulatedTcpEndpoint Server) CreatePair(NetworkFabric fabric, string clientHost, int clientPort, string serverHost, int serverPort)
+    public static (SimulatedTcpEndpoint Client, SimulatedTcpEndpoint Server) CreatePair(
+        NetworkFabric fabric, string clientHost, int clientPort, string serverHost, int serverPort)
     {
-        var (client, server) = (new SimulatedTcpEndpoint(fabric, clientHost, clientPort, serverPort), new SimulatedTcpEndpoint(fabric, serverHost, serverPort, serverPort));
+        var (client, server) = (new SimulatedTcpEndpoint(fabric, clientHost, clientPort, serverPort),
+            new SimulatedTcpEndpoint(fabric, serverHost, serverPort, serverPort));
         (client._peer, server._peer) = (server, client);
         return (client, server);
     }

@@ -12,7 +12,10 @@ internal sealed class Hardware
     /// <summary>The reading of the machine's monotonic clocks when the simulation starts.</summary>
     public long UptimeMs { get; init; }
 
-    /// <summary>Identifies the host's kernel. Processes on the same kernel can see whether each other are alive, like containers that share a network. They share nothing else.</summary>
+    /// <summary>
+    /// Identifies the host's kernel. Processes on the same kernel can see whether each other are alive, like containers that share a network. They share
+    /// nothing else.
+    /// </summary>
     public long Kernel { get; set; }
 
     /// <summary>How far the machine's wall clock is off, in milliseconds.</summary>

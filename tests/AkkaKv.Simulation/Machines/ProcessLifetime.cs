@@ -18,7 +18,10 @@ internal sealed class ProcessLifetime(EventQueue queue)
     /// <summary>The present event is one that a socket thread would handle.</summary>
     public bool IsInSocketEvent { get; set; }
 
-    /// <summary>The simulation time as the process sees it, in nanoseconds. It includes the processor time spent in the current event, which the event queue does not count.</summary>
+    /// <summary>
+    /// The simulation time as the process sees it, in nanoseconds. It includes the processor time spent in the current event, which the event queue does not
+    /// count.
+    /// </summary>
     public long NowNs => Math.Max(queue.NowUs * 1000, _busyUntilNs);
 
     /// <summary>Uses processor time. The next event waits until it has passed.</summary>

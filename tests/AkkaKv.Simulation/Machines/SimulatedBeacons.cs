@@ -2,7 +2,9 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Simulation.Machines;
 
-/// <summary>Simulates the beacons by which a process sees whether another process is alive. They are visible only to hosts with the same <see cref="Hardware.Kernel"/>.</summary>
+/// <summary>
+/// Simulates the beacons by which a process sees whether another process is alive. They are visible only to hosts with the same <see cref="Hardware.Kernel"/>.
+/// </summary>
 internal sealed class SimulatedBeacons : IProcessLivenessBeacons
 {
     private readonly List<SimulatedBeacons> _all;

@@ -81,7 +81,10 @@ internal static class MoveFaults
         _ => 0,
     };
 
-    /// <summary>The probability of a failover when a slot move enters a state. A failover matters most while the slots' new owner is being decided, a state that is usually too short to observe.</summary>
+    /// <summary>
+    /// The probability of a failover when a slot move enters a state. A failover matters most while the slots' new owner is being decided, a state that is
+    /// usually too short to observe.
+    /// </summary>
     private static double FailoverChance(string state) => state switch
     {
         WatchedMove.Deciding => 0.8,

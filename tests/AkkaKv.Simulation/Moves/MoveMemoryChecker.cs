@@ -51,7 +51,10 @@ internal sealed class MoveMemoryChecker(ClusterSimulation world)
         }
     }
 
-    /// <summary>Detects keys that are copied to a full target. Only keys that have always existed count, because the slots may have been empty when the source checked the target's free memory.</summary>
+    /// <summary>
+    /// Detects keys that are copied to a full target. Only keys that have always existed count, because the slots may have been empty when the source checked
+    /// the target's free memory.
+    /// </summary>
     private void OnSent(SimulatedTcpEndpoint end, ReadOnlySpan<byte> bytes)
     {
         if (end.Port == Topology.DataPort)

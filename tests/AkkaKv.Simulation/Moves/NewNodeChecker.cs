@@ -3,7 +3,10 @@ using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>Checks that a new shard serves no client before it has the cluster's ACL users. An operator creates a user through a router, and a client probes each new node from its start. Users are only kept in memory, so the check applies only until a data node exits.</summary>
+/// <summary>
+/// Checks that a new shard serves no client before it has the cluster's ACL users. An operator creates a user through a router, and a client probes each new
+/// node from its start. Users are only kept in memory, so the check applies only until a data node exits.
+/// </summary>
 internal sealed class NewNodeChecker
 {
     private const string User = "application";
@@ -19,7 +22,8 @@ internal sealed class NewNodeChecker
     /// <summary>How many data processes had ended when all data nodes were last seen to have the user.</summary>
     private int? _endsWhenEverywhere;
 
-    private NewNodeChecker(ClusterSimulation world) => (_world, _unstarted) = (world, [.. world.Hosts.Where(host => host is { HasData: true, Plan.IsSpare: true })]);
+    private NewNodeChecker(ClusterSimulation world) =>
+        (_world, _unstarted) = (world, [.. world.Hosts.Where(host => host is { HasData: true, Plan.IsSpare: true })]);
 
     private bool IsEverywhere => _endsWhenEverywhere == _ends;
 

@@ -52,7 +52,9 @@ internal static partial class StrayKeyChecker
             : [];
     }
 
-    /// <summary>Matches the keys of sequential clients, which never expire during a simulation. Their names are too short to be compressed in an RDB file.</summary>
+    /// <summary>
+    /// Matches the keys of sequential clients, which never expire during a simulation. Their names are too short to be compressed in an RDB file.
+    /// </summary>
     [GeneratedRegex(@"\{w\d+\}\d:(string|list|hash)")]
     private static partial Regex LastingKey();
 }

@@ -7,7 +7,10 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Operators;
 
-/// <summary>Truncates a damaged incremental AOF file at the offset that the node reports, as the manual tells operators to. Without <c>appendfsync always</c>, a power cut can leave a hole before the file's last block. A node cannot tell that from damage, and exits if it has no quorum.</summary>
+/// <summary>
+/// Truncates a damaged incremental AOF file at the offset that the node reports, as the manual tells operators to. Without <c>appendfsync always</c>, a power
+/// cut can leave a hole before the file's last block. A node cannot tell that from damage, and exits if it has no quorum.
+/// </summary>
 internal static partial class AofIncrementRepair
 {
     /// <summary>Repairs the nodes of a simulated cluster without a quorum. Returns whether any needed it.</summary>
@@ -21,7 +24,10 @@ internal static partial class AofIncrementRepair
         return world.DataHosts.Count(node => node is { IsServing: false, FailedStarts: > 2 } && TryTruncate(world, node)) > 0;
     }
 
-    /// <summary>If a node has reported a damaged offset in its last incremental AOF file, truncates the file there and deletes <c>quorum.json</c>, as the node's log advises.</summary>
+    /// <summary>
+    /// If a node has reported a damaged offset in its last incremental AOF file, truncates the file there and deletes <c>quorum.json</c>, as the node's log
+    /// advises.
+    /// </summary>
     public static bool TryTruncate(ClusterSimulation world, Host node)
     {
         if (Damage().Match(node.StartError) is not { Success: true, Groups: var damage })

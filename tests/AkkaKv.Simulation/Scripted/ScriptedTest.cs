@@ -9,7 +9,10 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A test that takes a simulated cluster through fixed steps, to assert what random simulations do not: a particular reply, log line or file. Time passes only inside the methods that wait. A failed test shows the end of its trace.</summary>
+/// <summary>
+/// A test that takes a simulated cluster through fixed steps, to assert what random simulations do not: a particular reply, log line or file. Time passes only
+/// inside the methods that wait. A failed test shows the end of its trace.
+/// </summary>
 public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
 {
     private protected const string NoAnswer = "no answer";

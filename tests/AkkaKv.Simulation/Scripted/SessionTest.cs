@@ -8,7 +8,9 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A test that runs the same client sessions against a router and against a separately simulated single node, and expects only the documented differences.</summary>
+/// <summary>
+/// A test that runs the same client sessions against a router and against a separately simulated single node, and expects only the documented differences.
+/// </summary>
 public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(output)
 {
     private protected static readonly ClusterOptions OneMaster = new() { AppendFsync = null };
@@ -78,7 +80,8 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
         Assert.True(cutShort <= sessions * 2 / 3, $"Only {sessions - cutShort} of {sessions} sessions were compared to their end.");
     }
 
-    private (SessionDifference? Difference, List<SessionStep> Played, int Requests) Play(ClusterSimulation single, SessionOptions options, List<SessionStep> steps)
+    private (SessionDifference? Difference, List<SessionStep> Played, int Requests) Play(
+        ClusterSimulation single, SessionOptions options, List<SessionStep> steps)
     {
         // Expiry times are compared, so both simulations need about the same time of day.
         single.Run(Math.Max(0, World.Queue.NowMs - single.Queue.NowMs));

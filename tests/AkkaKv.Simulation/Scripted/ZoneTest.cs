@@ -41,7 +41,10 @@ public abstract class ZoneTest(ITestOutputHelper output) : ScriptedTest(output)
         };
     }
 
-    /// <summary>Starts a cluster whose nodes get their zones only after they are assigned to shards, as after an upgrade. Each word of the layout is a shard, and its first letter is the master's zone.</summary>
+    /// <summary>
+    /// Starts a cluster whose nodes get their zones only after they are assigned to shards, as after an upgrade. Each word of the layout is a shard, and its
+    /// first letter is the master's zone.
+    /// </summary>
     private protected void StartAs(string layout, bool hasQuorum = true)
     {
         var shards = layout.Split(' ');

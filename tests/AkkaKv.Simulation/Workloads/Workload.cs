@@ -5,7 +5,9 @@ using AkkaKv.Simulation.Workloads.Search;
 
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>The clients of a simulation and the checkers of their replies. A broken guarantee is thrown as an <see cref="InvariantViolation"/> from a simulation event.</summary>
+/// <summary>
+/// The clients of a simulation and the checkers of their replies. A broken guarantee is thrown as an <see cref="InvariantViolation"/> from a simulation event.
+/// </summary>
 internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, IClientNetwork network, EventQueue queue, SimulationRandom random, Trace trace)
     : IDisposable
 {
@@ -25,7 +27,10 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     /// <summary>The number of writes whose outcome is unknown.</summary>
     public long Unknown => _context.Unknown;
 
-    /// <summary>The number of successful writes for each module type. The reference engine answers an invalid command with the same error, so only these counts show that a type was really exercised.</summary>
+    /// <summary>
+    /// The number of successful writes for each module type. The reference engine answers an invalid command with the same error, so only these counts show
+    /// that a type was really exercised.
+    /// </summary>
     public IReadOnlyDictionary<ModuleKind, long> ModuleWrites => _moduleWrites;
 
     /// <summary>The number of search queries whose results were compared with a scan. Failed queries do not count.</summary>
@@ -98,7 +103,8 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
         switch (kind)
         {
             case WorkloadKind.LargeValues:
-                new SequentialClient(_context, _reference, chance, "large-values", CoreWritePatterns.LargeValue) { GroupLengthMax = 10, ReadShare = 0.2 }.Start(3000);
+                new SequentialClient(_context, _reference, chance, "large-values",
+                    CoreWritePatterns.LargeValue) { GroupLengthMax = 10, ReadShare = 0.2 }.Start(3000);
                 break;
             case WorkloadKind.LargeCollections:
                 new SequentialClient(_context, _reference, chance, "large-collections",
@@ -106,7 +112,8 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
                 { GroupLengthMax = 12, ReadShare = 0.1 }.Start(1800);
                 break;
             case WorkloadKind.HugeStream:
-                new SequentialClient(_context, _reference, chance, "huge-stream", CoreWritePatterns.HugeStream) { GroupLengthMax = 1, GroupsMax = 1 }.Start(1000);
+                new SequentialClient(_context, _reference, chance, "huge-stream",
+                    CoreWritePatterns.HugeStream) { GroupLengthMax = 1, GroupsMax = 1 }.Start(1000);
                 break;
             case WorkloadKind.Cache:
                 var entry = CoreWritePatterns.CacheEntry((int)(options.CacheBytes * CachePauseMs / 60_000));

@@ -38,7 +38,10 @@ internal enum WorkloadKind
     UndeclaredKeys,
 }
 
-/// <summary>The workloads for data types that Redis provides as modules. They are separate from <see cref="WorkloadKind"/>, because a new member there would change every seed's simulation.</summary>
+/// <summary>
+/// The workloads for data types that Redis provides as modules. They are separate from <see cref="WorkloadKind"/>, because a new member there would change
+/// every seed's simulation.
+/// </summary>
 internal enum ModuleKind
 {
     SmallJson,

@@ -3,7 +3,9 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>Tests the shebang line of scripts and libraries, its effects, and when functions may be registered. The expected replies are from redis-server 7.0.15.</summary>
+/// <summary>
+/// Tests the shebang line of scripts and libraries, its effects, and when functions may be registered. The expected replies are from redis-server 7.0.15.
+/// </summary>
 public sealed class ScriptHeaderTests : IDisposable
 {
     private readonly TestNode _node = new();

@@ -199,7 +199,8 @@ public sealed class SlotMoveStreamTests : IDisposable
         }
 
         SlotMoveStream stream = Follow(new SlotRange(0, Everywhere));
-        var dump = new SnapshotCommandDump(_source.Store.TryBeginSnapshot(inParts: true)!, _ => true, _source.NowMs, SystemClock.Instance, SystemWorkers.Instance);
+        var dump = new SnapshotCommandDump(
+            _source.Store.TryBeginSnapshot(inParts: true)!, _ => true, _source.NowMs, SystemClock.Instance, SystemWorkers.Instance);
         for (int i = 0; i < 800; i++)
         {
             _source.Line(Command(random, keys));
@@ -261,7 +262,8 @@ public sealed class SlotMoveStreamTests : IDisposable
 
     private void Copy(Func<ReadOnlySpan<byte>, bool> isWanted)
     {
-        var dump = new SnapshotCommandDump(_source.Store.TryBeginSnapshot(inParts: true)!, isWanted, _source.NowMs, SystemClock.Instance, SystemWorkers.Instance);
+        var dump = new SnapshotCommandDump(
+            _source.Store.TryBeginSnapshot(inParts: true)!, isWanted, _source.NowMs, SystemClock.Instance, SystemWorkers.Instance);
         while (!dump.IsComplete)
         {
             Send(dump.WritePiece());

@@ -268,7 +268,8 @@ public class LeaseGrantorTests
     {
         probe.Feed(new PeerMessageArrived(new VoteRequest("mymaster", leader, epoch, 0) { SparesLease = true }));
         probe.Feed(
-            new PeerMessageArrived(Hello(leader, MonitorTestDriver.Master, 0) with { Phase = FailoverPhase.Leading, FailoverEpoch = epoch, Successor = successor }));
+            new PeerMessageArrived(
+                Hello(leader, MonitorTestDriver.Master, 0) with { Phase = FailoverPhase.Leading, FailoverEpoch = epoch, Successor = successor }));
     }
 
     private static SentinelHello Hello(string sender, HostPort master, long configEpoch) => new(

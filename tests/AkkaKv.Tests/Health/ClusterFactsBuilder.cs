@@ -3,7 +3,10 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Tests.Health;
 
-/// <summary>Builds the reported state of a healthy cluster, to which a test adds faults: one shard with a quorum and three sentinels, in three zones. Node 0 is the master.</summary>
+/// <summary>
+/// Builds the reported state of a healthy cluster, to which a test adds faults: one shard with a quorum and three sentinels, in three zones. Node 0 is the
+/// master.
+/// </summary>
 internal sealed class ClusterFactsBuilder
 {
     private static readonly int[] Three = [0, 1, 2];

@@ -10,7 +10,9 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>Tests a real replication link together with the keyspace actor's side of it. The test acts as the master, and decides when each of the two actors runs.</summary>
+/// <summary>
+/// Tests a real replication link together with the keyspace actor's side of it. The test acts as the master, and decides when each of the two actors runs.
+/// </summary>
 public sealed class UpstreamClientTests : IDisposable
 {
     /// <summary>An RDB file without keys and without a checksum.</summary>

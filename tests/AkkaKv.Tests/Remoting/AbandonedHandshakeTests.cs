@@ -111,7 +111,8 @@ public sealed class AbandonedHandshakeTests
 
         node.Sys.ActorSelection(new RootActorPath(address) / "user" / "echo").Tell("first");
         using var stream = new CloseAfterHandshakeStream(await listener.AcceptSocketAsync());
-        await new NodeHandshake(TestNodeActorSystem.Secret, address.WithProtocol("tcp").ToString()).AnswerAsync(stream, objection: null, CancellationToken.None);
+        await new NodeHandshake(TestNodeActorSystem.Secret, address.WithProtocol("tcp").ToString())
+            .AnswerAsync(stream, objection: null, CancellationToken.None);
 
         await node.ExpectMsgAsync<AssociationErrorEvent>(Deadline);
     }

@@ -216,7 +216,8 @@ public sealed class NodeTransportTests : IDisposable
     private static TlsSettings Tls(TestAuthority authority) =>
         new() { CertFile = authority.Node.CertFile, KeyFile = authority.Node.KeyFile, CaFile = authority.CaFile };
 
-    private TestNodeActorSystem Start(string settings = "", string secret = TestNodeActorSystem.Secret, TlsSettings? tls = null, int port = 0, RotatingSecret? rotating = null)
+    private TestNodeActorSystem Start(
+        string settings = "", string secret = TestNodeActorSystem.Secret, TlsSettings? tls = null, int port = 0, RotatingSecret? rotating = null)
     {
         var system = new TestNodeActorSystem(secret, settings, tls, port, rotating: rotating);
         _systems.Add(system);

@@ -54,7 +54,8 @@ public sealed class ReplicaDialectTests
     [InlineData(Known, Unknown, Unknown, Dialect.Redis74)]
     public void A_Redis_gets_vector_sets_only_if_it_knows_their_commands(string streamState, string vectors, string modules, Dialect expected) =>
         Assert.Equal(
-            expected, ReplicaCapabilityProbe.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", vectors, modules, modules }.Select(Encoding.ASCII.GetBytes)]));
+            expected,
+            ReplicaCapabilityProbe.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", vectors, modules, modules }.Select(Encoding.ASCII.GetBytes)]));
 
     [Theory]
     [InlineData("local s = server s.register_function('f', f)", true)]

@@ -2,7 +2,9 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>Tests a command that the router splits among shards, when one shard does not execute its share. The key b is on the first shard, a on the last.</summary>
+/// <summary>
+/// Tests a command that the router splits among shards, when one shard does not execute its share. The key b is on the first shard, a on the last.
+/// </summary>
 public sealed class PartlyExecutedTests() : RouterTest(shards: 3)
 {
     [Theory]

@@ -79,7 +79,8 @@ public class FailureDetectionTests
         for (var i = 0; i < 10; i++)
         {
             probe.Pass(200).Pong();
-            probe.Feed(new PeerMessageArrived(new SentinelHello("mymaster", "after", address, 0, MonitorTestDriver.Master, 0, false, "", 0, FailoverPhase.None, 0)));
+            probe.Feed(
+                new PeerMessageArrived(new SentinelHello("mymaster", "after", address, 0, MonitorTestDriver.Master, 0, false, "", 0, FailoverPhase.None, 0)));
         }
 
         Assert.Single(probe.Events, "-dup-sentinel master mymaster 127.0.0.1 7001 #duplicate of 127.0.0.1:26002 or after");
@@ -146,7 +147,8 @@ public class FailureDetectionTests
     [InlineData(0L, false)]
     public void A_master_that_keeps_reporting_as_a_replica_is_down_soon_unless_the_declaration_may_be_wrong(long configEpoch, bool isDown)
     {
-        var probe = new MonitorTestDriver(restored: new MasterState("mymaster", MonitorTestDriver.Master, configEpoch, configEpoch, "", 0, [], [], null)).Connect();
+        var probe =
+            new MonitorTestDriver(restored: new MasterState("mymaster", MonitorTestDriver.Master, configEpoch, configEpoch, "", 0, [], [], null)).Connect();
         var elsewhere = new HostPort("127.0.0.1", 7002);
         for (var passedMs = 0; passedMs < 4_000; passedMs += 500)
         {

@@ -35,7 +35,8 @@ public sealed class MissedFailoverTests
     [Fact]
     public void A_member_of_the_quorum_without_a_link_is_watched_whichever_node_it_follows() =>
         Assert.True(
-            IsMet(Follower(Stranger, isLinkUp: false) with { Quorum = new QuorumReport($"{Unknown}", 0, false, [$"{MonitorTestDriver.Master}", $"{Unknown}"]) }));
+            IsMet(
+                Follower(Stranger, isLinkUp: false) with { Quorum = new QuorumReport($"{Unknown}", 0, false, [$"{MonitorTestDriver.Master}", $"{Unknown}"]) }));
 
     [Fact]
     public void A_working_replica_of_a_replica_is_left_alone() => Assert.False(IsMet(Follower(Known, isLinkUp: true)));

@@ -36,7 +36,8 @@ public sealed class RoleCorrectionTests
             if (heard is not null)
             {
                 _probe.Feed(new PeerMessageArrived(
-                    new SentinelHello("mymaster", heard, new HostPort("127.0.0.1", 26002), 0, MonitorTestDriver.Master, 0, false, "", 0, FailoverPhase.None, 0)));
+                    new SentinelHello(
+                        "mymaster", heard, new HostPort("127.0.0.1", 26002), 0, MonitorTestDriver.Master, 0, false, "", 0, FailoverPhase.None, 0)));
             }
 
             while (_seen < _probe.Effects.Count)

@@ -2,7 +2,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
 
-/// <summary>Simulates an hour of rebalancing under loads that are uneven across slots: a sentinel asks masters to shed load, and they choose the slots.</summary>
+/// <summary>
+/// Simulates an hour of rebalancing under loads that are uneven across slots: a sentinel asks masters to shed load, and they choose the slots.
+/// </summary>
 public sealed class RebalanceSchedulerTests
 {
     private const long Megabyte = 1L << 20;

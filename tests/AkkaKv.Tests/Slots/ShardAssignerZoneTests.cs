@@ -2,7 +2,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
 
-/// <summary>Tests when a sentinel sends zone repair instructions. The shards are on the hosts a, a, b and b, c, c, and no node carries the instructions out.</summary>
+/// <summary>
+/// Tests when a sentinel sends zone repair instructions. The shards are on the hosts a, a, b and b, c, c, and no node carries the instructions out.
+/// </summary>
 public sealed class ShardAssignerZoneTests : IShardAssignerHost
 {
     private static readonly ShardNode[] Nodes = [.. "aabbcc".Select((host, index) => new ShardNode($"{host}", index + 1))];

@@ -21,7 +21,9 @@ internal sealed record Manifest(
     public RestorePoint? NewestPoint() => Points.Items.LastOrDefault();
 }
 
-/// <summary>A list whose older items are stored in separate files (pages), so that the manifest stays small however long the list is. Each page is itself such a list.</summary>
+/// <summary>
+/// A list whose older items are stored in separate files (pages), so that the manifest stays small however long the list is. Each page is itself such a list.
+/// </summary>
 internal sealed record PagedList<T>(PageLink[] Pages, T[] Items);
 
 /// <summary>A link to a page of a paged list, with the page's height above the items and the smallest and largest key below it.</summary>

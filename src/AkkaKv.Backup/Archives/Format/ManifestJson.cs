@@ -5,7 +5,9 @@ using System.Text.Json.Serialization;
 
 namespace AkkaKv.Backup.Archives.Format;
 
-/// <summary>The file format of manifests and their pages: <c>{"sha256":"…","version":1,"content":…}</c>. The checksum covers all bytes after the first comma.</summary>
+/// <summary>
+/// The file format of manifests and their pages: <c>{"sha256":"…","version":1,"content":…}</c>. The checksum covers all bytes after the first comma.
+/// </summary>
 internal static class ManifestJson
 {
     public const int BytesMax = 256 << 20;

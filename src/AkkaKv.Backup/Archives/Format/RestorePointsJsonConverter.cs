@@ -3,7 +3,10 @@ using System.Text.Json.Serialization;
 
 namespace AkkaKv.Backup.Archives.Format;
 
-/// <summary>Consecutive restore points with the same backup chains, slots and users. Each row is one restore point: its time, 1 if all shards were captured at the same moment or else 0, and its offset in each chain.</summary>
+/// <summary>
+/// Consecutive restore points with the same backup chains, slots and users. Each row is one restore point: its time, 1 if all shards were captured at the same
+/// moment or else 0, and its offset in each chain.
+/// </summary>
 internal sealed record RestorePointGroup(string[] Chains, string[] Slots, string[] Users, List<long[]> Rows);
 
 /// <summary>Converts restore points to and from JSON, as <see cref="RestorePointGroup"/>s.</summary>

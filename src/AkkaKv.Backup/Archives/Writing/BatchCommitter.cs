@@ -3,7 +3,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Archives.Writing;
 
-/// <summary>Stores batches, one at a time: first the data, then the manifest. Files are deleted in the background, once neither the manifest nor its fallback copy refers to them.</summary>
+/// <summary>
+/// Stores batches, one at a time: first the data, then the manifest. Files are deleted in the background, once neither the manifest nor its fallback copy
+/// refers to them.
+/// </summary>
 internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, PageWriter pages, ArchiveOptions options, CancellationToken stop)
 {
     private const long SpareIntervalMs = 10_000;

@@ -5,7 +5,9 @@ namespace AkkaKv.Backup.Archives.Writing;
 /// <summary>Stores the segments and pages of the next manifest, and notes the files that it no longer needs.</summary>
 internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, CancellationToken stop)
 {
-    /// <summary>A log segment below this size is replaced by one that also has the next commands, so that a rarely written shard does not leave one file per command.</summary>
+    /// <summary>
+    /// A log segment below this size is replaced by one that also has the next commands, so that a rarely written shard does not leave one file per command.
+    /// </summary>
     private const int SmallSegmentBytes = 32 * 1024;
 
     /// <summary>The interval between the restore points that are kept while no data changes.</summary>
@@ -58,7 +60,10 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
         };
     }
 
-    /// <summary>Drops the snapshots, logs and restore points that are not needed to restore <paramref name="keepFromMs"/> or later. Restoring that time itself needs the last restore point before it.</summary>
+    /// <summary>
+    /// Drops the snapshots, logs and restore points that are not needed to restore <paramref name="keepFromMs"/> or later. Restoring that time itself needs the
+    /// last restore point before it.
+    /// </summary>
     public async Task<Manifest> PruneAsync(Manifest manifest, long keepFromMs)
     {
         if (await pages.Reader.FindLastAsync(backup.Index, ManifestListTypes.Points, manifest.Points, keepFromMs, stop) is not { TimeMs: var oldestMs })

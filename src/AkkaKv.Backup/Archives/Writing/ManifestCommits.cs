@@ -3,7 +3,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Archives.Writing;
 
-/// <summary>Decides which process may write a backup: only one can create the manifest with the next number. A new "backup follow" process fences off the old one by creating that manifest.</summary>
+/// <summary>
+/// Decides which process may write a backup: only one can create the manifest with the next number. A new "backup follow" process fences off the old one by
+/// creating that manifest.
+/// </summary>
 internal static class ManifestCommits
 {
     private const int TakeoverAttempts = 5;

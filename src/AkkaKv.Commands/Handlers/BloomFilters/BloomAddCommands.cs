@@ -130,7 +130,9 @@ internal static class BloomAddCommands
         return true;
     }
 
-    /// <summary>Signals a Bloom filter's change and propagates the command without the refused items, because a replica with more free memory would add them.</summary>
+    /// <summary>
+    /// Signals a Bloom filter's change and propagates the command without the refused items, because a replica with more free memory would add them.
+    /// </summary>
     private static void Changed(CommandContext context, bool isRewritten, int first, int end)
     {
         context.SignalModified(context.Args[1]);

@@ -18,7 +18,10 @@ internal static class ClusterScanCommand
     // Limits the buckets that one call visits in a sparse table.
     private const long StepsPerKeyWanted = 10;
 
-    /// <summary>CLUSTERSCAN cursor [MATCH pattern] [COUNT n] [TYPE name] [SLOT slot]. A router's client may use it too, because the command requires no knowledge of slots.</summary>
+    /// <summary>
+    /// CLUSTERSCAN cursor [MATCH pattern] [COUNT n] [TYPE name] [SLOT slot]. A router's client may use it too, because the command requires no knowledge of
+    /// slots.
+    /// </summary>
     public static void Run(CommandContext context)
     {
         if (context.Engine.Cluster is not { View.Map: { } map } cluster)

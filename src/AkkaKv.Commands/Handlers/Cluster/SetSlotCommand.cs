@@ -97,7 +97,9 @@ internal static class SetSlotCommand
         return true;
     }
 
-    /// <summary>SETSLOT NODE is a resharding tool's last command for a slot, so it waits until the target has accepted the move, and fails if the target has not.</summary>
+    /// <summary>
+    /// SETSLOT NODE is a resharding tool's last command for a slot, so it waits until the target has accepted the move, and fails if the target has not.
+    /// </summary>
     private static void ConfirmMove(CommandContext context, int slot)
     {
         SlotMoveReport? newest = context.Engine.Server.GetSlotMoves().FirstOrDefault(report => report.Move.Has(slot));

@@ -51,7 +51,8 @@ internal static class ClientCommands
 
         var text = new StringBuilder();
 
-        // For a blocked client, a router shows the CLIENT LIST line from the shard where the client is blocked, instead of the line from the shard that usually lists it.
+        // For a blocked client, a router shows the CLIENT LIST line from the shard where the client is blocked, instead of the line from the shard that usually
+        // lists it.
         foreach (ClientSession session in sessions.Where(
             session => RouterReconnectHistory.IsClientTo(context.Session, session) || session is { Router.Role: RouterLinkRole.Extra, Blocked: not null }))
         {

@@ -45,7 +45,8 @@ internal static class ClientKillCommand
         int closed = 0;
         foreach (ClientSession session in context.Engine.Sessions.All)
         {
-            // A router's client is normally matched only on the shard that lists it in CLIENT LIST, but that shard does not know that the client is blocked on this one.
+            // A router's client is normally matched only on the shard that lists it in CLIENT LIST, but that shard does not know that the client is blocked on
+            // this one.
             bool counts = RouterReconnectHistory.IsClientTo(context.Session, session) || (wantsBlocked && session.Router is { Role: RouterLinkRole.Extra });
             if (session.IsClosing || !counts || !chosen(session))
             {

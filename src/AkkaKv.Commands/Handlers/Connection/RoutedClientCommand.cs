@@ -49,7 +49,8 @@ internal static class RoutedClientCommand
             return;
         }
 
-        // Mark the session as routed before changing its id. The change fails if the client's broken connection still holds the id; the router then continues without the id, but still needs the session to count as routed.
+        // Mark the session as routed before changing its id. The change fails if the client's broken connection still holds the id; the router then continues
+        // without the id, but still needs the session to count as routed.
         context.Session.IsRouted = true;
 
         // The client may have written on other connections before this request, so WAIT must cover everything up to the current offset.
@@ -77,7 +78,10 @@ internal static class RoutedClientCommand
         context.Reply.Bulk(context.Session.RouterChallenge);
     }
 
-    /// <summary>CLIENT ROUTED TRUST proof id address local-address age-ms: authenticates a router. Without an address, the connection is shared by many clients. The reply has the node's run id, whether the client was deliberately disconnected, and whether the node is a replica.</summary>
+    /// <summary>
+    /// CLIENT ROUTED TRUST proof id address local-address age-ms: authenticates a router. Without an address, the connection is shared by many clients. The
+    /// reply has the node's run id, whether the client was deliberately disconnected, and whether the node is a replica.
+    /// </summary>
     private static void Trust(CommandContext context)
     {
         (ClientSession session, CommandEngine engine, Arguments args) = (context.Session, context.Engine, context.Args);

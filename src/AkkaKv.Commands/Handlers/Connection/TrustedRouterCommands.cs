@@ -183,7 +183,10 @@ internal static class TrustedRouterCommands
         context.Reply.Ok();
     }
 
-    /// <summary>CLIENT ROUTED LASTID key: replies with the id that <c>$</c> currently stands for in XREAD, so that the router can resume the blocked read on another master. Null if this node does not serve the key.</summary>
+    /// <summary>
+    /// CLIENT ROUTED LASTID key: replies with the id that <c>$</c> currently stands for in XREAD, so that the router can resume the blocked read on another
+    /// master. Null if this node does not serve the key.
+    /// </summary>
     private static void ReplyWithLastId(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[FirstArgument];
@@ -197,7 +200,10 @@ internal static class TrustedRouterCommands
         context.Reply.Id(entry.Exists && entry.Type == DataType.Stream ? context.Database.ReadStream(entry).LastId : StreamId.Min);
     }
 
-    /// <summary>CLIENT ROUTED REPORT [id command]…: reports that these clients were active on other connections. The reply has the settings that the router applies to its clients, followed by flags on this master's ACL rules and on whether it serves reads and writes.</summary>
+    /// <summary>
+    /// CLIENT ROUTED REPORT [id command]…: reports that these clients were active on other connections. The reply has the settings that the router applies to
+    /// its clients, followed by flags on this master's ACL rules and on whether it serves reads and writes.
+    /// </summary>
     private static void Report(CommandContext context)
     {
         CommandEngine engine = context.Engine;

@@ -161,7 +161,9 @@ internal static class CountMinCommands
         return true;
     }
 
-    /// <summary>Looks up the source sketches. A lookup that removes an expired key invalidates earlier entries, but it also ends the command, so they are never used.</summary>
+    /// <summary>
+    /// Looks up the source sketches. A lookup that removes an expired key invalidates earlier entries, but it also ends the command, so they are never used.
+    /// </summary>
     private static bool TryFindSources(CommandContext context, CountMinView target, int weightsAt, Span<WeightedSketch> sources)
     {
         for (int index = 0; index < sources.Length; index++)

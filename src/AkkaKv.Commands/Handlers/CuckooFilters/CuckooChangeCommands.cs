@@ -76,7 +76,10 @@ internal static class CuckooChangeCommands
         }
     }
 
-    /// <summary>Once the filter cannot get a new sub-filter, all further items are refused too, so that the added items are a prefix of the request and can be propagated as such.</summary>
+    /// <summary>
+    /// Once the filter cannot get a new sub-filter, all further items are refused too, so that the added items are a prefix of the request and can be
+    /// propagated as such.
+    /// </summary>
     private static void AddMany(CommandContext context, bool onlyIfAbsent)
     {
         if (!TryReadOptions(context, out long? capacity, out bool mustExist, out int first)

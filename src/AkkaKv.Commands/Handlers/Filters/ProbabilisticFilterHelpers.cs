@@ -73,6 +73,9 @@ internal static class ProbabilisticFilterHelpers
         context.Reply.Bulk(header);
     }
 
-    /// <summary>One letter of a BF.INSERT or CF.INSERT option, in lower case. Redis recognises these options by single letters, and propagates them as the client spelled them.</summary>
+    /// <summary>
+    /// One letter of a BF.INSERT or CF.INSERT option, in lower case. Redis recognises these options by single letters, and propagates them as the client
+    /// spelled them.
+    /// </summary>
     public static char LetterOf(ReadOnlySpan<byte> option, int index) => index < option.Length ? char.ToLowerInvariant((char)option[index]) : '\0';
 }

@@ -2,7 +2,10 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Commands.Handlers.Hashes;
 
-/// <summary>The fields that the running command has changed in the hash at argument 1, stored as argument indexes. They are used for field-level keyspace events and for the propagated commands.</summary>
+/// <summary>
+/// The fields that the running command has changed in the hash at argument 1, stored as argument indexes. They are used for field-level keyspace events and for
+/// the propagated commands.
+/// </summary>
 internal sealed class ChangedFields(CommandContext context)
 {
     /// <summary>The largest buffer of field positions that is kept for the next command.</summary>
@@ -88,7 +91,10 @@ internal sealed class ChangedFields(CommandContext context)
     }
 
     /// <summary>Propagates HPERSIST key FIELDS n field….</summary>
-    /// <remarks>Redis 8.8 ignores HPERSIST once the old expiry has passed, even from its master or its AOF. It always applies HPEXPIREAT, so an HPEXPIREAT with a distant time is propagated first.</remarks>
+    /// <remarks>
+    /// Redis 8.8 ignores HPERSIST once the old expiry has passed, even from its master or its AOF. It always applies HPEXPIREAT, so an HPEXPIREAT with a
+    /// distant time is propagated first.
+    /// </remarks>
     public void PropagatePersist()
     {
         PropagateExpiry(DistantExpiryMs);

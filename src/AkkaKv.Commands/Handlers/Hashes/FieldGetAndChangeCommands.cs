@@ -22,7 +22,8 @@ internal static class FieldGetAndChangeCommands
     public static void GetAndExpire(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWrite(key, DataType.Hash, out Entry entry) || !HashFieldCommandOptions.TryRead(context, forSet: false, out HashFieldCommandOptions options))
+        if (!context.TryWrite(key, DataType.Hash, out Entry entry)
+            || !HashFieldCommandOptions.TryRead(context, forSet: false, out HashFieldCommandOptions options))
         {
             return;
         }

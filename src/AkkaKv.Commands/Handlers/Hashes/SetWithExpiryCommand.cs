@@ -12,7 +12,8 @@ internal static class SetWithExpiryCommand
     public static void Execute(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!HashFieldCommandOptions.TryRead(context, forSet: true, out HashFieldCommandOptions options) || !context.TryWrite(key, DataType.Hash, out Entry entry))
+        if (!HashFieldCommandOptions.TryRead(context, forSet: true, out HashFieldCommandOptions options)
+            || !context.TryWrite(key, DataType.Hash, out Entry entry))
         {
             return;
         }

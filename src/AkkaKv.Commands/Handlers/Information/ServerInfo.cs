@@ -169,7 +169,10 @@ internal static class ServerInfo
         text.Fraction("used_cpu_user_children", 0, 6);
     }
 
-    /// <summary>Routers of earlier releases disconnect a client if a shard's INFO repeats a field name. So a router of a sharded cluster gets numbered module lines, and removes the numbers.</summary>
+    /// <summary>
+    /// Routers of earlier releases disconnect a client if a shard's INFO repeats a field name. So a router of a sharded cluster gets numbered module lines, and
+    /// removes the numbers.
+    /// </summary>
     public static void WriteModules(CommandContext context, InfoText text)
     {
         text.Section("Modules");

@@ -239,7 +239,8 @@ internal static class GetCommands
     }
 
     /// <summary>Replies with an array of matches for each path, whether JSONPath or legacy.</summary>
-    private static void ReplyExpanded(in JsonRequest request, scoped ReadOnlySpan<int> paths, ReplyFormat format, in JsonFormat layout, in JsonReplySizeLimit limit)
+    private static void ReplyExpanded(
+        in JsonRequest request, scoped ReadOnlySpan<int> paths, ReplyFormat format, in JsonFormat layout, in JsonReplySizeLimit limit)
     {
         foreach (int path in paths)
         {

@@ -68,7 +68,10 @@ internal static class MergeCommand
         return true;
     }
 
-    /// <summary>Applies a merge patch to one JSON value. The start of the location buffer holds that value's location; the rest is used for the locations of its members.</summary>
+    /// <summary>
+    /// Applies a merge patch to one JSON value. The start of the location buffer holds that value's location; the rest is used for the locations of its
+    /// members.
+    /// </summary>
     private readonly ref struct MergePatchApplier(JsonEditor editor, Span<int> location, List<int> removed, JsonValue emptyObject)
     {
         private readonly Span<int> _location = location;

@@ -118,7 +118,10 @@ internal static class MultiSetCommand
         return true;
     }
 
-    /// <summary>Checks the document size limit. Several triplets may name the same key, so each document, old or new, must have room for the total growth from all of the command's non-root paths.</summary>
+    /// <summary>
+    /// Checks the document size limit. Several triplets may name the same key, so each document, old or new, must have room for the total growth from all of
+    /// the command's non-root paths.
+    /// </summary>
     private static bool HasRoom(in JsonRequest request, ReadOnlySpan<JsonValue> values, long growth)
     {
         Database database = request.Context.Database;

@@ -117,7 +117,9 @@ internal static class NumberCommands
         return power;
     }
 
-    /// <summary>RESP3 gets an array of numbers for both JSONPath and legacy paths. RESP2 gets JSON text: an array, or for a legacy path the last result.</summary>
+    /// <summary>
+    /// RESP3 gets an array of numbers for both JSONPath and legacy paths. RESP2 gets JSON text: an array, or for a legacy path the last result.
+    /// </summary>
     private static void Reply(in JsonRequest request, ReadOnlySpan<JsonValue> results, int last)
     {
         JsonValue none = request.Parser.Null();

@@ -114,7 +114,9 @@ internal static class EnumerationCommands
         context.Reply.NullBulk();
     }
 
-    /// <summary>The time against which expiry is checked. A client that imports data in import-mode also sees expired keys, since only that client can remove them.</summary>
+    /// <summary>
+    /// The time against which expiry is checked. A client that imports data in import-mode also sees expired keys, since only that client can remove them.
+    /// </summary>
     private static long ExpiryClockMs(CommandContext context) => context.Session.IsImportSource && context.Settings.ImportMode ? long.MinValue : context.NowMs;
 
     private static bool TryParseScanOptions(CommandContext context, ref KeyCollector collector, out long count)

@@ -92,7 +92,8 @@ internal static class ListEditCommands
             return;
         }
 
-        // Redis 8 refuses the smallest 64-bit count, which it cannot negate. A replica must still execute it for an older master. Our replicas get the count 0, which also removes all matches.
+        // Redis 8 refuses the smallest 64-bit count, which it cannot negate. A replica must still execute it for an older master. Our replicas get the count 0,
+        // which also removes all matches.
         if (count == long.MinValue && context.Settings.RepliesAsRedis8 && !context.IsReplicated)
         {
             context.Reply.Error(NotNegatable);

@@ -20,7 +20,8 @@ internal static class IndexRestore
             throw new SearchException("ERR syntax error");
         }
 
-        var wanted = IndexDefinitionSet.Of(IndexPayload.Read(context.Args[1]) ?? throw new SearchException("ERR The payload is not a list of index definitions"));
+        var wanted = IndexDefinitionSet.Of(
+            IndexPayload.Read(context.Args[1]) ?? throw new SearchException("ERR The payload is not a list of index definitions"));
         IndexDefinitionSet present = Present(context);
         foreach (IndexDefinition definition in wanted.Definitions.Concat(present.Definitions))
         {
@@ -33,7 +34,8 @@ internal static class IndexRestore
             throw new SearchException($"Maximum number of indexes or aliases ({IndexCatalog.CountMax}) reached");
         }
 
-        // A shard that owns slots gets every index definition change from clients. The source of a slot move may lag behind, and its definitions would undo the latest change.
+        // A shard that owns slots gets every index definition change from clients. The source of a slot move may lag behind, and its definitions would undo the
+        // latest change.
         if (context.Session.Import is null || !HasSlots(context))
         {
             Replace(context, present, wanted);

@@ -17,7 +17,10 @@ internal static class QueryCommands
 
     public static void Aggregate(CommandContext context) => Run(context, ReadAggregate);
 
-    /// <summary>The LangGraph library looks for Redis Stack's error text, in lower case. The index name must not be the error's first word, which clients and routers read as the error code.</summary>
+    /// <summary>
+    /// The LangGraph library looks for Redis Stack's error text, in lower case. The index name must not be the error's first word, which clients and routers
+    /// read as the error code.
+    /// </summary>
     public static SearchIndexCatalogEntry FindIndex(CommandContext context) => context.FindIndex(1, $"ERR {ErrorText.Shown(context.Args[1])}: no such index");
 
     private static IQueryRequest ReadSearch(CommandContext context, in Arguments request, IndexDefinition index) =>

@@ -83,7 +83,8 @@ internal static class ConfigCommands
 
     public static void Rewrite(CommandContext context)
     {
-        // A restore or copy turns import-mode on for the shard, and later turns it off without CONFIG REWRITE. If import-mode were saved to the file, it would stop expiry and eviction after the next start.
+        // A restore or copy turns import-mode on for the shard, and later turns it off without CONFIG REWRITE. If import-mode were saved to the file, it would
+        // stop expiry and eviction after the next start.
         bool imports = context.Settings.ImportMode;
         context.Settings.ImportMode &= !context.Engine.ShardSettings.Sets(Setting.ImportMode);
         string? error = context.Engine.Server.RewriteConfiguration();

@@ -90,13 +90,15 @@ internal static class MemoryDoctor
 
         if (memory.ReplicaClients > 10 * Mega && memory.ReplicaClients > memory.Used / 10)
         {
-            findings.Add($"{ByteSizeFormatter.Format(memory.ReplicaClients)} wait for replicas that lag: look at their network and at client-output-buffer-limit.");
+            findings.Add(
+                $"{ByteSizeFormatter.Format(memory.ReplicaClients)} wait for replicas that lag: look at their network and at client-output-buffer-limit.");
         }
 
         if (memory.NormalClients > 10 * Mega && memory.NormalClients > memory.Used / 10)
         {
             findings.Add(
-                $"Client connections use {ByteSizeFormatter.Format(memory.NormalClients)}. Check tot-mem in CLIENT LIST, and use client-output-buffer-limit to limit "
+                $"Client connections use {ByteSizeFormatter.Format(memory.NormalClients)}. Check tot-mem in CLIENT LIST, and use client-output-buffer-limit "
+                    + $"to limit "
                     + $"clients that do not read their replies.");
         }
 

@@ -6,7 +6,10 @@ namespace AkkaKv.Commands.Handlers.Sets;
 /// <summary>Looks up sets for commands.</summary>
 internal static class SetLookup
 {
-    /// <summary>Looks up a set for reading. Returns false if the key is missing (then <paramref name="isMissing"/> is true) or has another type (then the error is written).</summary>
+    /// <summary>
+    /// Looks up a set for reading. Returns false if the key is missing (then <paramref name="isMissing"/> is true) or has another type (then the error is
+    /// written).
+    /// </summary>
     public static bool TryReadSet(this CommandContext context, ReadOnlySpan<byte> key, out SetView set, out bool isMissing)
     {
         set = default;

@@ -11,7 +11,9 @@ internal static class SortPropagation
     /// <summary>Whether some Redis or Valkey version would refuse this sort weight. For strtod a subnormal number is out of range.</summary>
     public static bool IsNonPortable(ReadOnlySpan<byte> weight, double score) => !DoubleReader.IsPortable(weight) || double.IsSubnormal(score);
 
-    /// <summary>Whether an element in the result has the same sort weight as its neighbour. Only with BY and ALPHA may servers order such elements differently.</summary>
+    /// <summary>
+    /// Whether an element in the result has the same sort weight as its neighbour. Only with BY and ALPHA may servers order such elements differently.
+    /// </summary>
     public static bool HasTie(SortRequest request, SortItem[] sorted, (int First, int Count) window)
     {
         if (request.IsUnsorted || !request.IsAlphabetic || request.WeightPattern == 0)

@@ -32,11 +32,13 @@ internal static class ClaimCommands
         ReadOnlySpan<byte> key = context.Args[1];
         bool positionChanged = options.LastId > group.LastId;
 
-        // A replica may mistake the claim for a delivery and advance the group's entries-read, which then needs correcting. In Redis 7.0 mode we propagate only what Redis does.
+        // A replica may mistake the claim for a delivery and advance the group's entries-read, which then needs correcting. In Redis 7.0 mode we propagate only
+        // what Redis does.
         bool correctsCount = positionChanged && context.Settings.RepliesAsRedis8;
         if (positionChanged)
         {
-            // Redis 7.0 and our earlier releases propagate XREADGROUP as an XCLAIM of each new entry, without the group's entries-read counter. The replica must advance that counter itself, or the group's lag would be wrong.
+            // Redis 7.0 and our earlier releases propagate XREADGROUP as an XCLAIM of each new entry, without the group's entries-read counter. The replica
+            // must advance that counter itself, or the group's lag would be wrong.
             bool isDelivery = context.IsReplicated && StreamIdText.TryParse(context.Args[5], isStrict: true, 0, out StreamId claimed, out _)
                 && claimed == options.LastId;
             stream.Groups.SetPosition(group, options.LastId, isDelivery ? context.EntriesReadWith(stream.View, group, options.LastId) : group.EntriesRead);
@@ -52,7 +54,8 @@ internal static class ClaimCommands
             StreamIdText.TryParse(context.Args[i], isStrict: true, 0, out StreamId id, out _);
             PendingEntry pending = group.FindPending(id);
 
-            // When a large stream is imported, its pending list arrives as XCLAIM commands, which include entries that were deleted before they were acknowledged.
+            // When a large stream is imported, its pending list arrives as XCLAIM commands, which include entries that were deleted before they were
+            // acknowledged.
             bool isCopied = context.IsReplicated && options is { Forces: true, JustIds: true } && !pending.Exists;
             if (!view.TryGetEntry(id, out StreamEntry entry) && !isCopied)
             {

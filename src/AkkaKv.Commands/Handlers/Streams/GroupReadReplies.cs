@@ -23,9 +23,12 @@ internal static class GroupReadReplies
         return false;
     }
 
-    /// <summary>Delivers the idle pending entries (with CLAIM), then the entries that the group has not seen. All of them become pending for the consumer.</summary>
+    /// <summary>
+    /// Delivers the idle pending entries (with CLAIM), then the entries that the group has not seen. All of them become pending for the consumer.
+    /// </summary>
     public static void ReplyNew(
-        CommandContext context, in StreamReadRequest request, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group, StreamConsumer consumer, long count)
+        CommandContext context, in StreamReadRequest request, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group,
+        StreamConsumer consumer, long count)
     {
         StreamView view = stream.View;
         UnfinishedAggregateReply array = context.Reply.BeginArray();

@@ -27,7 +27,8 @@ internal static class NackCommand
             return;
         }
 
-        // An XNACK of a single id is propagated only if it took effect. An imported stream receives its released pending entries as such commands, including entries that were deleted.
+        // An XNACK of a single id is propagated only if it took effect. An imported stream receives its released pending entries as such commands, including
+        // entries that were deleted.
         bool isCopied = context.IsReplicated && ids.Count == 1;
         int nacked = 0;
         for (int i = 0; i < ids.Count; i++)

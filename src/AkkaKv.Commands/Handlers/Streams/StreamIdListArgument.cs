@@ -11,7 +11,8 @@ internal readonly record struct StreamIdListArgument(int First, int Count)
     /// <summary>
     /// Parses the count after IDS at <paramref name="index"/>, and advances the index to the last id. On failure one of the errors is written.
     /// </summary>
-    public static bool TryRead(CommandContext context, ref int index, long countMax, ReadOnlySpan<byte> badCount, ReadOnlySpan<byte> tooFewIds, out StreamIdListArgument ids)
+    public static bool TryRead(
+        CommandContext context, ref int index, long countMax, ReadOnlySpan<byte> badCount, ReadOnlySpan<byte> tooFewIds, out StreamIdListArgument ids)
     {
         ids = default;
         if (!DecimalNumber.TryParse(context.Args[index + 1], out long count) || count < 1 || count > countMax)

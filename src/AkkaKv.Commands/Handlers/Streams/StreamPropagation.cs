@@ -62,7 +62,10 @@ internal static class StreamPropagation
         context.PropagateId(id);
     }
 
-    /// <summary>Propagates an XSETID that set the last id below the highest deleted id, <paramref name="deletedBefore"/>. Redis 8 and Valkey refuse that. If the command also lowers the highest deleted id, they accept it in two steps; otherwise only RESTORE can give them this state.</summary>
+    /// <summary>
+    /// Propagates an XSETID that set the last id below the highest deleted id, <paramref name="deletedBefore"/>. Redis 8 and Valkey refuse that. If the command
+    /// also lowers the highest deleted id, they accept it in two steps; otherwise only RESTORE can give them this state.
+    /// </summary>
     public static void PropagateIdBelowDeleted(this CommandContext context, in StreamEditor stream, StreamId deletedBefore)
     {
         Entry entry = stream.Entry;

@@ -72,7 +72,8 @@ internal static class SetCommands
     /// <summary>Tests SET's conditions against the key's old value. Returns false after writing an error.</summary>
     private static bool TryTest(CommandContext context, in StringOptions options, Entry old, out bool holds)
     {
-        holds = !options.Has(old.Exists ? StringOptionFlags.IfAbsent : StringOptionFlags.IfPresent | StringOptionFlags.IfEqual | StringOptionFlags.IfDigestEqual);
+        holds = !options.Has(
+            old.Exists ? StringOptionFlags.IfAbsent : StringOptionFlags.IfPresent | StringOptionFlags.IfEqual | StringOptionFlags.IfDigestEqual);
         return !holds || !old.Exists || options.ComparedArgument == 0
             || (context.IsStringOrMissing(old)
                 && ValueCondition.TryTest(context, options.Flags, context.Args[options.ComparedArgument], old.StringValue, out holds));

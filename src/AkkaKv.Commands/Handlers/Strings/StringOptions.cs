@@ -85,7 +85,9 @@ public readonly record struct StringOptions(StringOptionFlags Flags, int ExpiryA
     /// <summary>Reads MSETEX's options, which are SET's without GET and comparisons; false is Redis's "syntax error".</summary>
     /// <param name="arguments">The arguments of MSETEX.</param>
     /// <param name="first">The argument index after the last value.</param>
-    /// <param name="mixesTimes">Whether PXAT may follow another expiry option. If EX is repeated, Redis and Valkey convert only the last one to PXAT when they propagate the command.</param>
+    /// <param name="mixesTimes">
+    /// Whether PXAT may follow another expiry option. If EX is repeated, Redis and Valkey convert only the last one to PXAT when they propagate the command.
+    /// </param>
     /// <param name="options">The parsed options.</param>
     public static bool TryParseMultiSet(in Arguments arguments, int first, bool mixesTimes, out StringOptions options) =>
         TryParse(arguments, first, forSet: true, mixesTimes, out options) && !options.Has(StringOptionFlags.ReturnOld | AnyComparison);

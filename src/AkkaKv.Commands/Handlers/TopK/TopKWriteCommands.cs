@@ -5,7 +5,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.TopK;
 
-/// <summary>The TOPK commands that write. They are propagated unchanged: the random decay is derived from the stored value, so a replica computes the same result.</summary>
+/// <summary>
+/// The TOPK commands that write. They are propagated unchanged: the random decay is derived from the stored value, so a replica computes the same result.
+/// </summary>
 internal static class TopKWriteCommands
 {
     private const int FirstItem = 2;

@@ -111,7 +111,8 @@ internal static class AddCommand
         if (!shape.IsValid)
         {
             context.Reply.Error(
-                $"ERR the projection is too large: the dimensions before and after REDUCE, multiplied, may be at most {VectorSetParameters.ProjectionCellsMax}");
+                $"ERR the projection is too large: the dimensions before and after REDUCE, multiplied, "
+                    + $"may be at most {VectorSetParameters.ProjectionCellsMax}");
         }
 
         return shape.IsValid;

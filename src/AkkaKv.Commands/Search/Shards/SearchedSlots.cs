@@ -6,7 +6,10 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Search.Shards;
 
 /// <summary>The slots that one query searches: all that the shard owns when the request arrives.</summary>
-/// <remarks>Like any read, a query may start only if this node is allowed to serve its slots, which guarantees that the node has every write acknowledged earlier. After that it is enough that the slots' keys stay on this node. A slot that arrives later stays hidden, since the query may already have passed some of its keys.</remarks>
+/// <remarks>
+/// Like any read, a query may start only if this node is allowed to serve its slots, which guarantees that the node has every write acknowledged earlier. After
+/// that it is enough that the slots' keys stay on this node. A slot that arrives later stays hidden, since the query may already have passed some of its keys.
+/// </remarks>
 internal sealed class SearchedSlots
 {
     private const string Moving = "TRYAGAIN Slots of this shard are changing their owner; no partial result is given";

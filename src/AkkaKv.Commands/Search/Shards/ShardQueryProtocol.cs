@@ -5,9 +5,10 @@ namespace AkkaKv.Commands.Search.Shards;
 /// <code>
 /// FT.SEARCH index @@shard stage fingerprint count input… FT.SEARCH index query…
 /// </code>
-/// The request is a form of the client's own command, so it passes the same checks and needs the same permissions, whether or not the router is trusted. Forged inputs change
-/// only the sender's own reply. <see cref="Merge"/> is answered as the client's request is. The other stages are answered by four values: the fingerprint of
-/// the index's definition (empty without the index), the stage that follows, the slots that were searched, and the input for that stage or an error.
+/// The request is a form of the client's own command, so it passes the same checks and needs the same permissions, whether or not the router is trusted. Forged
+/// inputs change only the sender's own reply. <see cref="Merge"/> is answered as the client's request is. The other stages are answered by four values: the
+/// fingerprint of the index's definition (empty without the index), the stage that follows, the slots that were searched, and the input for that stage or an
+/// error.
 /// </remarks>
 public static class ShardQueryProtocol
 {

@@ -14,7 +14,9 @@ internal static class ShardedIndexDefinitionCommands
 {
     /// <summary>A handler that answers a router with the shard's slots, whether the change was in effect already, and the usual reply.</summary>
     /// <param name="change">The handler that changes the index definition, or throws a <see cref="SearchException"/>.</param>
-    /// <param name="isInEffect">Whether <paramref name="change"/> would fail only because the same change was already made. Null if repeating the change succeeds anyway.</param>
+    /// <param name="isInEffect">
+    /// Whether <paramref name="change"/> would fail only because the same change was already made. Null if repeating the change succeeds anyway.
+    /// </param>
     public static CommandHandler Of(CommandHandler change, Func<CommandContext, bool>? isInEffect = null)
     {
         CommandHandler usual = SearchCommand.Of(change);

@@ -17,7 +17,9 @@ internal enum BloomOptions : uint
     NonScaling = 8,
 }
 
-/// <summary>The first fields of the Bloom filter header that BF.SCANDUMP returns, in the same byte layout. A <see cref="BloomLayer"/> for each layer follows.</summary>
+/// <summary>
+/// The first fields of the Bloom filter header that BF.SCANDUMP returns, in the same byte layout. A <see cref="BloomLayer"/> for each layer follows.
+/// </summary>
 [StructLayout(LayoutKind.Sequential, Pack = 1, Size = Length)]
 internal struct BloomHeader
 {

@@ -8,7 +8,8 @@ namespace AkkaKv.Keyspace.Values.Filters;
 internal abstract unsafe class FilterOperations<TShape>(string moduleName, int version) : ModuleOperations(moduleName, version), IMultiBlockValueOperations
     where TShape : unmanaged
 {
-    // The chunk size for migrating a larger filter to another server. RESTORE cannot carry the largest filters, and needs memory for several copies of its payload.
+    // The chunk size for migrating a larger filter to another server. RESTORE cannot carry the largest filters, and needs memory for several copies of its
+    // payload.
     private const int MovedChunkBytes = 1024 * 1024;
 
     /// <summary>The name of the command that loads a filter's header or one chunk of its data.</summary>

@@ -2,7 +2,10 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>Allocates and frees the memory blocks of one JSON document, and counts their bytes in the document's root. A method that runs out of memory leaves the document unchanged.</summary>
+/// <summary>
+/// Allocates and frees the memory blocks of one JSON document, and counts their bytes in the document's root. A method that runs out of memory leaves the
+/// document unchanged.
+/// </summary>
 internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* root)
 {
     /// <summary>Stores a copy of a packed JSON value of any size in an unused table cell.</summary>
@@ -71,7 +74,9 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
     /// <summary>Resizes the storage of a cell's packed JSON value, keeping its first <paramref name="kept"/> bytes, and returns the new address.</summary>
     public byte* Resize(byte* cell, int kept, int size)
     {
-        var room = *cell == JsonBinaryFormat.Box ? NativeHeap.CapacityOf(JsonBinaryFormat.BlockOf(cell), JsonBinaryFormat.SizeClassOf(cell)) : JsonBinaryFormat.CellSize;
+        var room = *cell == JsonBinaryFormat.Box
+            ? NativeHeap.CapacityOf(JsonBinaryFormat.BlockOf(cell), JsonBinaryFormat.SizeClassOf(cell))
+            : JsonBinaryFormat.CellSize;
         if (size <= room && (size >= room / 2 || *cell != JsonBinaryFormat.Box))
         {
             return JsonBinaryFormat.Unbox(cell);

@@ -95,7 +95,8 @@ internal sealed unsafe class JsonBuilder
     /// <summary>Appends bytes to the JSON string being built.</summary>
     public void Append(ReadOnlySpan<byte> text) => _bytes.Append(text);
 
-    public void EndString(int start) => JsonBinaryFormat.WriteStringHead(ResizeHead(start, JsonBinaryFormat.StringHeadSize(Length - start), out var length), length);
+    public void EndString(int start) =>
+        JsonBinaryFormat.WriteStringHead(ResizeHead(start, JsonBinaryFormat.StringHeadSize(Length - start), out var length), length);
 
     public void EndArray(int start) => EndContainer(start, JsonBinaryFormat.Array);
 

@@ -8,7 +8,10 @@ internal unsafe ref struct JsonEditTarget
     /// <summary>The last table cell on the path to the target JSON value; null in a document that is packed as a whole.</summary>
     public byte* Cell;
 
-    /// <summary>The JSON value in <see cref="Cell"/>, or the whole document if that is packed. It is either the edit's target, <see cref="Value"/>, or a packed array or object that contains the target.</summary>
+    /// <summary>
+    /// The JSON value in <see cref="Cell"/>, or the whole document if that is packed. It is either the edit's target, <see cref="Value"/>, or a packed array or
+    /// object that contains the target.
+    /// </summary>
     public byte* Outer;
 
     /// <summary>The address of the JSON value that the edit targets.</summary>
@@ -42,7 +45,10 @@ internal unsafe ref struct JsonEditTarget
         return new JsonEditTarget { Cell = entry.IsStructured ? cell : null, Outer = outer, Value = value, Steps = location };
     }
 
-    /// <summary>The address at which a child of a packed JSON array or object begins, including a member's name. For the position after the last child, it is the container's end.</summary>
+    /// <summary>
+    /// The address at which a child of a packed JSON array or object begins, including a member's name. For the position after the last child, it is the
+    /// container's end.
+    /// </summary>
     public static byte* StartOf(byte* container, int position)
     {
         if (*container is not (JsonBinaryFormat.Array or JsonBinaryFormat.Object) || position < 0)
@@ -60,7 +66,10 @@ internal unsafe ref struct JsonEditTarget
         return child;
     }
 
-    /// <summary>Increases the stored length of each packed array or object that encloses the edited value, and returns the value's address. The bytes before the value must already be at their final address.</summary>
+    /// <summary>
+    /// Increases the stored length of each packed array or object that encloses the edited value, and returns the value's address. The bytes before the value
+    /// must already be at their final address.
+    /// </summary>
     /// <param name="outer">The current address of the enclosing packed value, <see cref="Outer"/>.</param>
     /// <param name="growth">Bytes that the value has gained.</param>
     public readonly byte* AdjustContainers(byte* outer, int growth)

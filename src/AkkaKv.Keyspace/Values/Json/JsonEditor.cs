@@ -248,7 +248,9 @@ public readonly unsafe struct JsonEditor
         {
             foreach (var child in new JsonValue(target.Value))
             {
-                textSize += (uint)(child.Position - start) < (uint)count ? JsonValueMetrics.TextSizeOfChild(child, *target.Value == JsonBinaryFormat.Object) : 0;
+                textSize += (uint)(child.Position - start) < (uint)count
+                    ? JsonValueMetrics.TextSizeOfChild(child, *target.Value == JsonBinaryFormat.Object)
+                    : 0;
             }
         }
 
@@ -256,7 +258,10 @@ public readonly unsafe struct JsonEditor
         CountText(-textSize);
     }
 
-    /// <summary>Replaces a range of bytes in a packed JSON value with a gap of another size, and returns the gap's address. An <paramref name="offset"/> of 0 replaces the whole value; any other offset is inside the value's content.</summary>
+    /// <summary>
+    /// Replaces a range of bytes in a packed JSON value with a gap of another size, and returns the gap's address. An <paramref name="offset"/> of 0 replaces
+    /// the whole value; any other offset is inside the value's content.
+    /// </summary>
     private byte* Splice(in JsonEditTarget target, int offset, int removed, int added)
     {
         var growth = added - removed;

@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>The root in a key's block for a document of more than <see cref="JsonBinaryFormat.PackedMax"/> bytes. A smaller document is stored there directly.</summary>
+/// <summary>
+/// The root in a key's block for a document of more than <see cref="JsonBinaryFormat.PackedMax"/> bytes. A smaller document is stored there directly.
+/// </summary>
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 internal unsafe struct JsonRoot
 {

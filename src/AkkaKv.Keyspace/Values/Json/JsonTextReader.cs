@@ -229,7 +229,9 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
         return true;
     }
 
-    /// <summary>Reads a Unicode escape in a JSON string, from its <c>u</c> to its last hex digit. For a surrogate pair, it reads through the second escape.</summary>
+    /// <summary>
+    /// Reads a Unicode escape in a JSON string, from its <c>u</c> to its last hex digit. For a surrogate pair, it reads through the second escape.
+    /// </summary>
     private bool ReadCodePoint(out int code)
     {
         if (!ReadHex(out code))

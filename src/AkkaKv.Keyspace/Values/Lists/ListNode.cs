@@ -66,7 +66,9 @@ internal readonly unsafe struct ListNode
     /// <summary>Free bytes after the list node's last entry.</summary>
     public int RoomBehind => Capacity - End;
 
-    /// <summary>One bit for each running snapshot, which records whether that snapshot has visited the list node; see <see cref="Snapshots.DatabaseSnapshot"/>.</summary>
+    /// <summary>
+    /// One bit for each running snapshot, which records whether that snapshot has visited the list node; see <see cref="Snapshots.DatabaseSnapshot"/>.
+    /// </summary>
     public byte SnapshotMarks
     {
         get => _head->SnapshotMarks;

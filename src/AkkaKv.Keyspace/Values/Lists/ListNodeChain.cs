@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>Edits the linked nodes of a large list. A push or pop touches only the first or last node. That node's entries are shifted only when it has no room left at that end and is still half empty.</summary>
+/// <summary>
+/// Edits the linked nodes of a large list. A push or pop touches only the first or last node. That node's entries are shifted only when it has no room left at
+/// that end and is still half empty.
+/// </summary>
 internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap heap, ListNodeLimit limit)
 {
     // The smallest initial capacity of a list node, in bytes.

@@ -48,7 +48,8 @@ internal sealed unsafe class ListOperations : TypeOperations, IIncrementalSaveOp
 
     public TableRoot* MovableElementsOf(EntryBlock entry) => null;
 
-    public bool IsWorthWalking(EntryBlock entry) => RootOf(entry)->NodeCount >= WalkedFromNodes || CostOf(entry) >= IIncrementalSaveOperations.AlwaysWalkedFromBytes;
+    public bool IsWorthWalking(EntryBlock entry) =>
+        RootOf(entry)->NodeCount >= WalkedFromNodes || CostOf(entry) >= IIncrementalSaveOperations.AlwaysWalkedFromBytes;
 
     public uint* SnapshotLinkOf(EntryBlock entry) => &RootOf(entry)->SnapshotLink;
 

@@ -23,15 +23,17 @@ internal unsafe struct ListRoot
     /// <summary>Bytes of the heap that the list's nodes take.</summary>
     public long Bytes;
 
-    /// <summary>The number under which <see cref="Snapshots.LargeValueSnapshotRegistry"/> lists the snapshots iterating over the list; 0 if there are none.</summary>
+    /// <summary>
+    /// The number under which <see cref="Snapshots.LargeValueSnapshotRegistry"/> lists the snapshots iterating over the list; 0 if there are none.
+    /// </summary>
     public uint SnapshotLink;
 
     /// <summary>Whether Redis 8 would call the list a quicklist: it has outgrown one listpack, and has not shrunk to half of one since.</summary>
     public bool IsQuicklist;
 
     /// <summary>
-    /// Frees part of a large list; see <see cref="Types.IMultiBlockValueOperations.FreeSome"/>. A node counts as one element, because freeing it does not read its
-    /// elements.
+    /// Frees part of a large list; see <see cref="Types.IMultiBlockValueOperations.FreeSome"/>. A node counts as one element, because freeing it does not read
+    /// its elements.
     /// </summary>
     public static bool FreeSome(ListRoot* root, NativeHeap heap, ref int budget)
     {
@@ -86,7 +88,9 @@ internal unsafe struct ListRoot
         }
     }
 
-    /// <summary>Whether all elements fit into one listpack of at most this many elements and bytes. The check stops reading nodes once the byte limit is exceeded.</summary>
+    /// <summary>
+    /// Whether all elements fit into one listpack of at most this many elements and bytes. The check stops reading nodes once the byte limit is exceeded.
+    /// </summary>
     public readonly bool FitsListpack(int count, int length)
     {
         // An entry has at least two bytes, so a long list needs no look at its nodes.

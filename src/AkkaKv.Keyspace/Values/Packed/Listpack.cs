@@ -239,7 +239,10 @@ internal static class Listpack
         return total;
     }
 
-    /// <summary>Whether untrusted bytes are a valid listpack. With <paramref name="deep"/> every entry is checked, otherwise only the header and the terminator. Never reads out of bounds.</summary>
+    /// <summary>
+    /// Whether untrusted bytes are a valid listpack. With <paramref name="deep"/> every entry is checked, otherwise only the header and the terminator. Never
+    /// reads out of bounds.
+    /// </summary>
     public static bool Validate(ReadOnlySpan<byte> bytes, bool deep)
     {
         if (bytes.Length < EmptySize || BinaryPrimitives.ReadUInt32LittleEndian(bytes) != (uint)bytes.Length || bytes[^1] != ListpackEntry.End)

@@ -143,7 +143,9 @@ public readonly unsafe ref struct SetEditor
         Root->Bytes += _location.Heap.UsedBytes - before;
     }
 
-    /// <summary>Converts the set's encoding in advance for the number of members about to be added. As in Redis 8, all of them count, even if few turn out to be new.</summary>
+    /// <summary>
+    /// Converts the set's encoding in advance for the number of members about to be added. As in Redis 8, all of them count, even if few turn out to be new.
+    /// </summary>
     /// <param name="count">The number of members that will be added to the set.</param>
     /// <param name="first">The first member to add, which determines the encoding of an empty set.</param>
     public void Expect(long count, ReadOnlySpan<byte> first)

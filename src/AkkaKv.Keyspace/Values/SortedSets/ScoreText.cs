@@ -3,7 +3,10 @@ using System.Globalization;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>Encodes scores as Redis does in compact sorted sets. Whole numbers up to 2^62 are stored as integers, so negative zero becomes 0. Other numbers are stored as text with 17 significant digits (C's %.17g), and infinities as <c>inf</c> and <c>-inf</c>.</summary>
+/// <summary>
+/// Encodes scores as Redis does in compact sorted sets. Whole numbers up to 2^62 are stored as integers, so negative zero becomes 0. Other numbers are stored
+/// as text with 17 significant digits (C's %.17g), and infinities as <c>inf</c> and <c>-inf</c>.
+/// </summary>
 internal static class ScoreText
 {
     /// <summary>Bytes that are enough for any score.</summary>

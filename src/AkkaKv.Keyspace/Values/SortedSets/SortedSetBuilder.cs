@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>A sorted set that a command builds as its result, in the database's memory, and may store under a key when it is complete. Until then it uses the large encoding whatever its size, as in Redis, because the compact encoding cannot hold the score -0. The creator disposes it.</summary>
+/// <summary>
+/// A sorted set that a command builds as its result, in the database's memory, and may store under a key when it is complete. Until then it uses the large
+/// encoding whatever its size, as in Redis, because the compact encoding cannot hold the score -0. The creator disposes it.
+/// </summary>
 public readonly unsafe ref struct SortedSetBuilder
 {
     private const byte AnyTag = 1;

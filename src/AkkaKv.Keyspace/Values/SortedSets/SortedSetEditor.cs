@@ -135,7 +135,9 @@ public readonly unsafe ref struct SortedSetEditor
         }
     }
 
-    /// <summary>Converts an empty sorted set to the large encoding and reserves room for this many members, however few they are; see <see cref="PackIfSmall"/>.</summary>
+    /// <summary>
+    /// Converts an empty sorted set to the large encoding and reserves room for this many members, however few they are; see <see cref="PackIfSmall"/>.
+    /// </summary>
     public void Grow(long count)
     {
         Debug.Assert(View.Count == 0);
@@ -148,7 +150,10 @@ public readonly unsafe ref struct SortedSetEditor
         Large.Reserve(count);
     }
 
-    /// <summary>Converts a large sorted set to the compact encoding if it is within the limits, as Redis does after loading or computing one. The caller must have just built the sorted set itself, so that no snapshot is iterating over it.</summary>
+    /// <summary>
+    /// Converts a large sorted set to the compact encoding if it is within the limits, as Redis does after loading or computing one. The caller must have just
+    /// built the sorted set itself, so that no snapshot is iterating over it.
+    /// </summary>
     public void PackIfSmall()
     {
         var limits = _location.Limits;

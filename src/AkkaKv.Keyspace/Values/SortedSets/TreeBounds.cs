@@ -3,7 +3,10 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// <summary>A boundary between two elements of a tree. The elements before it form a prefix of the tree's order.</summary>
 internal unsafe interface ITreeBound
 {
-    /// <summary>Gets the score at which the bound lies, if it has one. Lower scores are then before the bound and higher scores after it, so only elements with exactly that score need <see cref="Follows"/>.</summary>
+    /// <summary>
+    /// Gets the score at which the bound lies, if it has one. Lower scores are then before the bound and higher scores after it, so only elements with exactly
+    /// that score need <see cref="Follows"/>.
+    /// </summary>
     bool TryGetScore(out double boundScore);
 
     /// <summary>Whether an element is before the bound.</summary>

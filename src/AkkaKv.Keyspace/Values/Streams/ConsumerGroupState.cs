@@ -4,7 +4,9 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>The state of a consumer group, stored in a hash table entry under the group's name. That entry never moves in memory while the group exists.</summary>
+/// <summary>
+/// The state of a consumer group, stored in a hash table entry under the group's name. That entry never moves in memory while the group exists.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ConsumerGroupState
 {
@@ -138,7 +140,9 @@ internal unsafe struct ConsumerGroupState
     }
 }
 
-/// <summary>The state of a stream consumer, stored in a hash table entry under the consumer's name. That entry never moves in memory while the consumer exists.</summary>
+/// <summary>
+/// The state of a stream consumer, stored in a hash table entry under the consumer's name. That entry never moves in memory while the consumer exists.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ConsumerState
 {

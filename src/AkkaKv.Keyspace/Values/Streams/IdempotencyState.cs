@@ -21,6 +21,9 @@ public readonly record struct IdempotencyState(int DurationSeconds, int MaxSize,
     /// <summary>Whether the stream has its own idempotency limits instead of the server's.</summary>
     public bool HasLimits => MaxSize > 0;
 
-    /// <summary>Whether the idempotency state must be saved, because a stream loaded without it would answer an XADD differently. The counters alone do not justify a newer RDB type.</summary>
+    /// <summary>
+    /// Whether the idempotency state must be saved, because a stream loaded without it would answer an XADD differently. The counters alone do not justify a
+    /// newer RDB type.
+    /// </summary>
     public bool MustBeSaved => ProducerCount > 0 || (HasLimits && (DurationSeconds != DefaultLimit || MaxSize != DefaultLimit));
 }

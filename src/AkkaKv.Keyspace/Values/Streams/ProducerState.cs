@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>A stream producer's deduplication ids for idempotent XADD, stored in a hash table entry under the producer's name. Neither that entry nor the entries of the ids ever move in memory.</summary>
+/// <summary>
+/// A stream producer's deduplication ids for idempotent XADD, stored in a hash table entry under the producer's name. Neither that entry nor the entries of the
+/// ids ever move in memory.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ProducerState
 {
@@ -17,7 +20,10 @@ internal unsafe struct ProducerState
     /// <summary>The block of the producer's newest idempotent id.</summary>
     public byte* Newest;
 
-    /// <summary>The producer's key in the expiry order: the time of its oldest id at the last expiry check, and a serial number. Evicting an id does not update it, so that XADD need not reorder producers.</summary>
+    /// <summary>
+    /// The producer's key in the expiry order: the time of its oldest id at the last expiry check, and a serial number. Evicting an id does not update it, so
+    /// that XADD need not reorder producers.
+    /// </summary>
     public StreamId ExpiryKey;
 
     public static ProducerState* Of(EntryBlock element) => (ProducerState*)element.ValueAddress;

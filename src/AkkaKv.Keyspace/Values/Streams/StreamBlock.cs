@@ -16,7 +16,9 @@ internal readonly unsafe struct StreamBlock(byte* block)
 
     public byte* Address => block;
 
-    /// <summary>One bit for each running snapshot, which records whether that snapshot has visited the stream node; see <see cref="Snapshots.DatabaseSnapshot"/>.</summary>
+    /// <summary>
+    /// One bit for each running snapshot, which records whether that snapshot has visited the stream node; see <see cref="Snapshots.DatabaseSnapshot"/>.
+    /// </summary>
     public byte SnapshotMarks
     {
         get => block[1];

@@ -68,7 +68,10 @@ public readonly unsafe ref struct StreamProducerEditor
         Root->Duplicates = duplicates;
     }
 
-    /// <summary>Stores an idempotent id as its producer's newest, replacing an earlier occurrence of that id, and evicts the oldest id if there are too many. The stream's idempotency limits must be set.</summary>
+    /// <summary>
+    /// Stores an idempotent id as its producer's newest, replacing an earlier occurrence of that id, and evicts the oldest id if there are too many. The
+    /// stream's idempotency limits must be set.
+    /// </summary>
     public void Record(ReadOnlySpan<byte> producerName, ReadOnlySpan<byte> name, StreamId entryId)
     {
         Debug.Assert(Root != null && Root->MaxSize > 0);
@@ -113,7 +116,9 @@ public readonly unsafe ref struct StreamProducerEditor
         }
     }
 
-    /// <summary>Removes some expired idempotent ids of the producer whose ids expire first. Call only once the stream's next expiry time has been reached.</summary>
+    /// <summary>
+    /// Removes some expired idempotent ids of the producer whose ids expire first. Call only once the stream's next expiry time has been reached.
+    /// </summary>
     internal void ExpireSome(long nowMs, int budget)
     {
         var element = new EntryBlock(ByExpiry.First.Value);

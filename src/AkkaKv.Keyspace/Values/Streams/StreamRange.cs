@@ -1,6 +1,9 @@
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>Enumerates a stream's entries in an inclusive id range, forwards or backwards, skipping deleted entries. Only the stream's consumer groups may change meanwhile.</summary>
+/// <summary>
+/// Enumerates a stream's entries in an inclusive id range, forwards or backwards, skipping deleted entries. Only the stream's consumer groups may change
+/// meanwhile.
+/// </summary>
 public ref struct StreamRange
 {
     private readonly StreamId _first;

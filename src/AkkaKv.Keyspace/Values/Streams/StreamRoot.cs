@@ -38,7 +38,9 @@ internal unsafe struct StreamRoot
     /// <summary>Bytes of the heap that the stream takes.</summary>
     public long Bytes;
 
-    /// <summary>The number under which <see cref="Snapshots.LargeValueSnapshotRegistry"/> lists the snapshots iterating over the stream; 0 if there are none.</summary>
+    /// <summary>
+    /// The number under which <see cref="Snapshots.LargeValueSnapshotRegistry"/> lists the snapshots iterating over the stream; 0 if there are none.
+    /// </summary>
     public uint SnapshotLink;
 
     /// <summary>Frees part of a stream; see <see cref="Types.IMultiBlockValueOperations.FreeSome"/>.</summary>

@@ -135,7 +135,9 @@ public readonly unsafe ref struct StreamView
     /// <summary>Whether an entry at or after this id was deleted. If so, counting entries from there does not give the number ever added.</summary>
     public bool HasDeletedFrom(StreamId id) => Length > 0 && MaxDeletedId != StreamId.Min && FirstId <= MaxDeletedId && id <= MaxDeletedId;
 
-    /// <summary>How many entries were ever added to the stream up to an id, if the stream's metadata determines that; otherwise <see cref="StreamGroup.UnknownRead"/>.</summary>
+    /// <summary>
+    /// How many entries were ever added to the stream up to an id, if the stream's metadata determines that; otherwise <see cref="StreamGroup.UnknownRead"/>.
+    /// </summary>
     public long AddedUpTo(StreamId id)
     {
         if (EntriesAdded == 0)

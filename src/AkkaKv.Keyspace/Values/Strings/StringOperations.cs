@@ -29,7 +29,8 @@ internal sealed class StringOperations : TypeOperations
 
     internal override void Expand(Database database, Entry entry)
     {
-        // A string migrated from another server needs no conversion: its encoding follows from its bytes and its encoding hint, which is sent along with its access clock.
+        // A string migrated from another server needs no conversion: its encoding follows from its bytes and its encoding hint, which is sent along with its
+        // access clock.
     }
 
     internal override void Digest(Entry entry, ref ValueDigest digest) => digest.Mix(entry.StringValue);

@@ -65,7 +65,10 @@ internal static class CentroidMerge
         return weight;
     }
 
-    /// <summary>Combines neighbouring centroids from left to right. A centroid absorbs the next one as long as their weight times <paramref name="scale"/> stays within q(1 - q), for the quantile q at both of its edges. So centroids are small near the ends, and the first and the last are never combined.</summary>
+    /// <summary>
+    /// Combines neighbouring centroids from left to right. A centroid absorbs the next one as long as their weight times <paramref name="scale"/> stays within
+    /// q(1 - q), for the quantile q at both of its edges. So centroids are small near the ends, and the first and the last are never combined.
+    /// </summary>
     private static int Combine(Span<Centroid> centroids, double total, double scale)
     {
         var count = 0;

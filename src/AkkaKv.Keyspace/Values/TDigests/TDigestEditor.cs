@@ -112,7 +112,10 @@ public readonly ref struct TDigestEditor
         return (int)Math.Min(count, TDigestHeader.Empty(compression).Capacity);
     }
 
-    /// <summary>Truncates the t-digest to this many centroids. The value's length determines their number, so it is set first, before an attempt to move to a smaller block that may fail.</summary>
+    /// <summary>
+    /// Truncates the t-digest to this many centroids. The value's length determines their number, so it is set first, before an attempt to move to a smaller
+    /// block that may fail.
+    /// </summary>
     private void Truncate(int count)
     {
         var length = TDigestView.SizeOf(count);

@@ -129,7 +129,9 @@ public static class TDigestEstimates
         return weight == 0 ? digest.Quantile(lowFraction) : sum / weight;
     }
 
-    /// <summary>The rank distance on either side of a centroid's mean within which no interpolation happens: 0.5 for a single observation, otherwise 0.</summary>
+    /// <summary>
+    /// The rank distance on either side of a centroid's mean within which no interpolation happens: 0.5 for a single observation, otherwise 0.
+    /// </summary>
     private static double ExactHalf(Centroid centroid) => centroid.Weight == 1 ? 0.5 : 0;
 
     /// <summary>The weight between the least or greatest observation and a value that lies before the outermost mean.</summary>

@@ -12,7 +12,8 @@ namespace AkkaKv.Keyspace.Values.TopK;
 /// </remarks>
 internal struct BucketDecay(double decay, uint additions, uint fingerprint)
 {
-    // The most bucket decrements per addition that are simulated with random numbers. Further decrements use their expected number of tries, which bounds the time of a large increment. The error is small, because a sum of many random draws varies little.
+    // The most bucket decrements per addition that are simulated with random numbers. Further decrements use their expected number of tries, which bounds the
+    // time of a large increment. The error is small, because a sum of many random draws varies little.
     private const int DrawnDecrementsMax = 16;
 
     // The number of bits that holds any top-k increment.
@@ -23,7 +24,10 @@ internal struct BucketDecay(double decay, uint additions, uint fingerprint)
 
     private ulong _state = ((ulong)additions << 32) | fingerprint;
 
-    /// <summary>Decays a top-k bucket's count. If the count reaches zero, the new item takes over the bucket, and the result is its initial count: the number of tries left, including the one that emptied the bucket.</summary>
+    /// <summary>
+    /// Decays a top-k bucket's count. If the count reaches zero, the new item takes over the bucket, and the result is its initial count: the number of tries
+    /// left, including the one that emptied the bucket.
+    /// </summary>
     public uint Apply(ref uint count, uint tries)
     {
         for (var drawn = 0; drawn < DrawnDecrementsMax; drawn++)

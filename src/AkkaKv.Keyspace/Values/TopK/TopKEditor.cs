@@ -112,7 +112,10 @@ public readonly ref struct TopKEditor
         heap[position] = moving;
     }
 
-    /// <summary>When the top-k list's text buffer is full, removes the text of expelled items from it. Spare room is left, so that this pass over all listed items is rare.</summary>
+    /// <summary>
+    /// When the top-k list's text buffer is full, removes the text of expelled items from it. Spare room is left, so that this pass over all listed items is
+    /// rare.
+    /// </summary>
     private void MakeRoom(int bytes)
     {
         var list = View;

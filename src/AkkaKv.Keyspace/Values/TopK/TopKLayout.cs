@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.TopK;
 
-/// <summary>The header of a top-k list in memory. It is followed by the buckets row by row, the min-heap of the top k items, and the text of those items.</summary>
+/// <summary>
+/// The header of a top-k list in memory. It is followed by the buckets row by row, the min-heap of the top k items, and the text of those items.
+/// </summary>
 [StructLayout(LayoutKind.Sequential, Size = Size)]
 internal struct TopKHeader
 {
@@ -38,7 +40,10 @@ internal record struct TopKHeapItem(uint Fingerprint, uint Count, int TextStart,
     public readonly bool IsVacant => Length == 0 && Fingerprint == 0;
 }
 
-/// <summary>An item of the top-k heap as RDB files store it: the raw bytes of a C struct in 64-bit Redis. Redis overwrites the pointer on loading and never reads the padding, so the first item's padding carries <see cref="TopKHeader.Additions"/>.</summary>
+/// <summary>
+/// An item of the top-k heap as RDB files store it: the raw bytes of a C struct in 64-bit Redis. Redis overwrites the pointer on loading and never reads the
+/// padding, so the first item's padding carries <see cref="TopKHeader.Additions"/>.
+/// </summary>
 internal record struct RdbTopKHeapItem(uint Fingerprint, uint Length, ulong Pointer, uint Count, uint Padding)
 {
     public const int Size = 24;

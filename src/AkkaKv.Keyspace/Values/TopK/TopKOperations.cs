@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.TopK;
 
-/// <summary>The operations of top-k lists. RDB files hold k, the width, the depth, the decay, the buckets as one string, the heap of the top k items as another, and then each item's text followed by a zero byte.</summary>
+/// <summary>
+/// The operations of top-k lists. RDB files hold k, the width, the depth, the decay, the buckets as one string, the heap of the top k items as another, and
+/// then each item's text followed by a zero byte.
+/// </summary>
 internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 0)
 {
     public override DataType Type => DataType.TopK;

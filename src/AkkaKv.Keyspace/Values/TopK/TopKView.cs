@@ -6,7 +6,10 @@ namespace AkkaKv.Keyspace.Values.TopK;
 /// <summary>Reads a top-k list: HeavyKeeper's buckets (Gong et al., USENIX ATC 2018), and the k items with the highest counts.</summary>
 public readonly ref struct TopKView
 {
-    /// <summary>The maximum saved size in bytes of a top-k list's buckets and heap. Together with <see cref="ItemBytesMax"/>, this keeps the list's DUMP within the size limit of one command argument.</summary>
+    /// <summary>
+    /// The maximum saved size in bytes of a top-k list's buckets and heap. Together with <see cref="ItemBytesMax"/>, this keeps the list's DUMP within the size
+    /// limit of one command argument.
+    /// </summary>
     public const int TableBytesMax = 320 * 1024 * 1024;
 
     /// <summary>Most bytes of all listed items together.</summary>

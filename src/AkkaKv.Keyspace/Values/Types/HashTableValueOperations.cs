@@ -4,7 +4,9 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Types;
 
-/// <summary>The base class for the operations of hashes, sets and sorted sets. A large value of these types is a hash table of elements, over which snapshots iterate.</summary>
+/// <summary>
+/// The base class for the operations of hashes, sets and sorted sets. A large value of these types is a hash table of elements, over which snapshots iterate.
+/// </summary>
 internal abstract unsafe class HashTableValueOperations : TypeOperations, IIncrementalSaveOperations, IIncrementalCommandRewriter
 {
     // Snapshots visit a table of this many elements in parts. A smaller table is copied or visited whole, which is too quick to delay requests.
@@ -29,7 +31,8 @@ internal abstract unsafe class HashTableValueOperations : TypeOperations, IIncre
 
     public abstract void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, ICommandOutput output);
 
-    public bool IsWorthWalking(EntryBlock entry) => TableOf(entry)->Count >= WalkedFromElements || CostOf(entry) >= IIncrementalSaveOperations.AlwaysWalkedFromBytes;
+    public bool IsWorthWalking(EntryBlock entry) =>
+        TableOf(entry)->Count >= WalkedFromElements || CostOf(entry) >= IIncrementalSaveOperations.AlwaysWalkedFromBytes;
 
     public uint* SnapshotLinkOf(EntryBlock entry) => &TableOf(entry)->SnapshotLink;
 

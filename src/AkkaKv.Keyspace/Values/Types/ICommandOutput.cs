@@ -12,7 +12,9 @@ internal interface ICommandOutput
     /// <summary>Writes a whole key as one RESTORE of what <see cref="TypeOperations.Save"/> writes.</summary>
     void Restore(Entry entry);
 
-    /// <summary>Sets the command, such as SADD, that adds the current large value's elements in batches. Its arguments are the key and then a batch of elements.</summary>
+    /// <summary>
+    /// Sets the command, such as SADD, that adds the current large value's elements in batches. Its arguments are the key and then a batch of elements.
+    /// </summary>
     void BeginBatches(ReadOnlySpan<byte> command);
 
     /// <summary>Adds an element of one argument to the batch.</summary>

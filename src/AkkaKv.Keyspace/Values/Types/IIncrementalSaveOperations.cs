@@ -3,10 +3,16 @@ using AkkaKv.Keyspace.Snapshots;
 
 namespace AkkaKv.Keyspace.Values.Types;
 
-/// <summary>The operations of a type whose large values are saved and migrated incrementally, with client commands running in between. A value of any other type is copied, saved and migrated in one piece.</summary>
+/// <summary>
+/// The operations of a type whose large values are saved and migrated incrementally, with client commands running in between. A value of any other type is
+/// copied, saved and migrated in one piece.
+/// </summary>
 internal unsafe interface IIncrementalSaveOperations : IMultiBlockValueOperations
 {
-    /// <summary>Snapshots visit a value of at least this many bytes incrementally even if it has few elements, so that no RESTORE payload exceeds the size limit of an argument.</summary>
+    /// <summary>
+    /// Snapshots visit a value of at least this many bytes incrementally even if it has few elements, so that no RESTORE payload exceeds the size limit of an
+    /// argument.
+    /// </summary>
     const long AlwaysWalkedFromBytes = 64 * 1024 * 1024;
 
     /// <summary>Whether the value is too large to copy or visit in one piece, so that snapshots visit it incrementally.</summary>
@@ -27,7 +33,9 @@ internal unsafe interface IIncrementalSaveOperations : IMultiBlockValueOperation
     /// <summary>Writes one part of a large value in RDB format. It is called for every part, in order.</summary>
     void SavePart(in SnapshotPart part, IValueOutput output);
 
-    /// <summary>Begins to write a large value as commands that recreate it. Returns null if the value must be sent as the payload of one RESTORE instead.</summary>
+    /// <summary>
+    /// Begins to write a large value as commands that recreate it. Returns null if the value must be sent as the payload of one RESTORE instead.
+    /// </summary>
     IIncrementalCommandRewriter? BeginRewrite(in SnapshotPart start, ICommandOutput output);
 }
 

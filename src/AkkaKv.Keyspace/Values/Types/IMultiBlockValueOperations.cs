@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Types;
 
-/// <summary>The memory operations of a type whose values can span many blocks. The key's block holds the value's root, and the rest is in other blocks of the same heap. These are called only for an entry that <see cref="EntryBlock.IsStructured"/>.</summary>
+/// <summary>
+/// The memory operations of a type whose values can span many blocks. The key's block holds the value's root, and the rest is in other blocks of the same heap.
+/// These are called only for an entry that <see cref="EntryBlock.IsStructured"/>.
+/// </summary>
 internal unsafe interface IMultiBlockValueOperations
 {
     /// <summary>
@@ -12,7 +15,10 @@ internal unsafe interface IMultiBlockValueOperations
     /// </summary>
     bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget);
 
-    /// <summary>Completes a deep copy. The root of <paramref name="copy"/> starts as a bytewise copy of the root of <paramref name="entry"/>, and gets its own copies of all further blocks in <paramref name="heap"/>.</summary>
+    /// <summary>
+    /// Completes a deep copy. The root of <paramref name="copy"/> starts as a bytewise copy of the root of <paramref name="entry"/>, and gets its own copies of
+    /// all further blocks in <paramref name="heap"/>.
+    /// </summary>
     void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher);
 
     /// <summary>Bytes of native memory that the structure takes beside its root.</summary>

@@ -2,7 +2,9 @@ using System.Text;
 
 namespace AkkaKv.Keyspace.Values.Types;
 
-/// <summary>A data type that Redis implements in a module. RDB files store the type's name and version, followed by fields that are each tagged with their kind.</summary>
+/// <summary>
+/// A data type that Redis implements in a module. RDB files store the type's name and version, followed by fields that are each tagged with their kind.
+/// </summary>
 /// <param name="moduleName">The nine characters by which files name the type, such as <c>ReJSON-RL</c>.</param>
 /// <param name="version">The version of the fields that are saved.</param>
 internal abstract class ModuleOperations(string moduleName, int version) : TypeOperations

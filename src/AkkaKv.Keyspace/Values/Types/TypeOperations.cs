@@ -6,8 +6,9 @@ namespace AkkaKv.Keyspace.Values.Types;
 /// </summary>
 /// <remarks>
 /// A value that lies in its key's block is freed, measured, copied and defragmented as bytes. A type whose values have further blocks also implements
-/// <see cref="IMultiBlockValueOperations"/>, and <see cref="IIncrementalSaveOperations"/> if snapshots visit them in parts. A type that Redis has as a module derives from
-/// <see cref="ModuleOperations"/>, which adds loading; the others implement <see cref="ICollectionOperations"/> for the reader of Redis's own encodings.
+/// <see cref="IMultiBlockValueOperations"/>, and <see cref="IIncrementalSaveOperations"/> if snapshots visit them in parts. A type that Redis has as a module
+/// derives from <see cref="ModuleOperations"/>, which adds loading; the others implement <see cref="ICollectionOperations"/> for the reader of Redis's own
+/// encodings.
 /// </remarks>
 public abstract class TypeOperations
 {
@@ -43,7 +44,10 @@ public abstract class TypeOperations
     /// <summary>Whether the value has left its compact encoding; it does not return to that when it shrinks.</summary>
     internal abstract bool IsExpanded(Entry entry);
 
-    /// <summary>Converts a value that was migrated from another server out of its compact encoding, to match its encoding on that server. Does nothing if clients cannot tell the difference.</summary>
+    /// <summary>
+    /// Converts a value that was migrated from another server out of its compact encoding, to match its encoding on that server. Does nothing if clients cannot
+    /// tell the difference.
+    /// </summary>
     internal abstract void Expand(Database database, Entry entry);
 
     /// <summary>Adds the content of the value to a digest, as Redis does (debug.c).</summary>

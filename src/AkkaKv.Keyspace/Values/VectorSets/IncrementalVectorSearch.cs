@@ -34,7 +34,8 @@ public sealed unsafe class IncrementalVectorSearch : IGraphNodeLabeler
     // The graph search's state; null for an exact search, which compares all elements.
     private readonly IncrementalGraphSearch? _walk;
 
-    // An exact search has yet to compare the nodes with ids below this. It goes from high ids to low, so that it misses no node: a removal only ever gives another node a lower id.
+    // An exact search has yet to compare the nodes with ids below this. It goes from high ids to low, so that it misses no node: a removal only ever gives
+    // another node a lower id.
     private int _idsLeft = int.MaxValue;
 
     /// <summary>Begins a search. The query has the set's <see cref="VectorSetParameters.Dimensions"/>.</summary>

@@ -4,7 +4,9 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>Allocates and frees the memory blocks of a vector set. The caller updates <see cref="VectorSetRoot.Bytes"/>. The struct is a stateless handle to a root.</summary>
+/// <summary>
+/// Allocates and frees the memory blocks of a vector set. The caller updates <see cref="VectorSetRoot.Bytes"/>. The struct is a stateless handle to a root.
+/// </summary>
 internal readonly unsafe struct VectorSetAllocator(VectorSetRoot* root, NativeHeap heap)
 {
     public GraphEditor Graph => new(&root->Graph, heap);
@@ -48,7 +50,10 @@ internal readonly unsafe struct VectorSetAllocator(VectorSetRoot* root, NativeHe
         Graph.Remove(node);
     }
 
-    /// <summary>Completes a deep copy of a vector set: the root starts as a bytewise copy of <paramref name="source"/> and gets its own blocks. If memory runs out, the copy is left without any blocks.</summary>
+    /// <summary>
+    /// Completes a deep copy of a vector set: the root starts as a bytewise copy of <paramref name="source"/> and gets its own blocks. If memory runs out, the
+    /// copy is left without any blocks.
+    /// </summary>
     public void CopyFrom(VectorSetRoot* source)
     {
         root->Names = default;

@@ -32,7 +32,8 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAlloca
         // The first Redis releases with vector sets did not save the graph parameter M.
         var m = settings >> VectorSetSaver.MShift;
         var shape = new VectorSetParameters(
-            dimensions, (Quantization)(byte)settings, m == 0 ? VectorSetParameters.MDefault : m, isProjected ? TakeAtMost(fields, VectorSetParameters.DimensionsMax) : 0);
+            dimensions, (Quantization)(byte)settings, m == 0 ? VectorSetParameters.MDefault : m,
+            isProjected ? TakeAtMost(fields, VectorSetParameters.DimensionsMax) : 0);
         Expect(shape.IsValid && isProjected == shape.ProjectedFrom > 0, "its dimensions, quantization or M are beyond the limits");
         Expect(count > 0, "it has no elements");
         if (isProjected)

@@ -9,7 +9,8 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 /// <summary>Implements the per-type operations, such as saving and loading, for vector sets.</summary>
 internal sealed unsafe class VectorSetOperations() : ModuleOperations("vectorset", 0), IMultiBlockValueOperations
 {
-    // A vector set of more than this many bytes is migrated one element at a time. RESTORE cannot carry the largest sets, and blocks the target server while it loads one.
+    // A vector set of more than this many bytes is migrated one element at a time. RESTORE cannot carry the largest sets, and blocks the target server while it
+    // loads one.
     private const long RestoredBytesMax = 64 * 1024 * 1024;
 
     public override DataType Type => DataType.VectorSet;

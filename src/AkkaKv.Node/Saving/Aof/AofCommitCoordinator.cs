@@ -3,7 +3,10 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Connects the keyspace with the open <see cref="AofStream"/>: hands the commands of each keyspace message to the writer, and passes the writer's progress on to the clients, the master and the quorum that wait for it. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// Connects the keyspace with the open <see cref="AofStream"/>: hands the commands of each keyspace message to the writer, and passes the writer's progress on
+/// to the clients, the master and the quorum that wait for it. Used only inside the keyspace actor.
+/// </summary>
 internal sealed class AofCommitCoordinator
 {
     /// <summary>How long a shutdown waits for the disk.</summary>

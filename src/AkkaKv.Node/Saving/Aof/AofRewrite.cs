@@ -6,7 +6,11 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Rewrites the append-only file without a fork. A snapshot is written as the new base file between requests, as BGSAVE does, while new commands go to a new incremental file. The manifest is replaced when the base file is complete, so a failed rewrite leaves the files loadable. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// Rewrites the append-only file without a fork. A snapshot is written as the new base file between requests, as BGSAVE does, while new commands go to a new
+/// incremental file. The manifest is replaced when the base file is complete, so a failed rewrite leaves the files loadable. Used only inside the keyspace
+/// actor.
+/// </summary>
 /// <param name="context">The data node's services for saving and loading.</param>
 /// <param name="directory">The directory with the append-only file's manifest, base and increments.</param>
 /// <param name="schedule">Records the outcome of each attempt to rewrite the append-only file.</param>

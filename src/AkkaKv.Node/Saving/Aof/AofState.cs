@@ -1,6 +1,8 @@
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>The state of the append-only file: Off → AwaitsBase → On, and from On to AwaitsBase when a full resynchronisation replaces the node's data.</summary>
+/// <summary>
+/// The state of the append-only file: Off → AwaitsBase → On, and from On to AwaitsBase when a full resynchronisation replaces the node's data.
+/// </summary>
 internal enum AofState
 {
     /// <summary>The append-only file is off, and no commands are written.</summary>

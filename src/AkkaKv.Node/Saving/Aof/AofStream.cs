@@ -6,7 +6,9 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>The keyspace's end of the command stream to the append-only file. Appended commands wait in memory for the writer. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// The keyspace's end of the command stream to the append-only file. Appended commands wait in memory for the writer. Used only inside the keyspace actor.
+/// </summary>
 internal sealed class AofStream
 {
     /// <summary>If one disk operation takes longer than this while replies wait for it, a warning is logged.</summary>
@@ -65,7 +67,10 @@ internal sealed class AofStream
     public bool IsStalled =>
         EndOffset > _writer.Written && _writer.BusySinceMs is var since and not 0 && _clock.MonotonicMs - since > StallMs;
 
-    /// <summary>Whether a reply must wait for the append-only file. A client that wrote is answered once the operating system has the write, so that a crash of the process loses nothing. With <c>appendfsync always</c> the write must be fsynced, and readers wait for that too.</summary>
+    /// <summary>
+    /// Whether a reply must wait for the append-only file. A client that wrote is answered once the operating system has the write, so that a crash of the
+    /// process loses nothing. With <c>appendfsync always</c> the write must be fsynced, and readers wait for that too.
+    /// </summary>
     /// <param name="isAfterWrite">Whether the reply belongs to a request that wrote, or follows one.</param>
     public bool HoldsReplies(bool isAfterWrite) => (isAfterWrite || (IsAlways && _writer.Error is null)) && EndOffset > AnswerableOffset;
 
@@ -146,7 +151,9 @@ internal sealed class AofStream
         _writer.Add(new AofWriterAction.NotifyWhenFsynced(EndOffset, () => done(problem)));
     }
 
-    /// <summary>Called when a new AOF base file has replaced the files from before the last <see cref="SwitchTo"/>, so that their failed fsyncs no longer matter.</summary>
+    /// <summary>
+    /// Called when a new AOF base file has replaced the files from before the last <see cref="SwitchTo"/>, so that their failed fsyncs no longer matter.
+    /// </summary>
     public void Rewritten() => _doubtsSettled = _doubtsAtSwitch;
 
     /// <summary>Ends the stream of commands. The writer closes the append-only file once it is fsynced.</summary>

@@ -1,6 +1,9 @@
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>The periods in which CHECKPOINT MARK holds back replies for a backup, numbered in their order. A reply waits only for the periods that began before it, so overlapping periods cannot starve a client.</summary>
+/// <summary>
+/// The periods in which CHECKPOINT MARK holds back replies for a backup, numbered in their order. A reply waits only for the periods that began before it, so
+/// overlapping periods cannot starve a client.
+/// </summary>
 internal sealed class CheckpointHolds
 {
     private readonly List<(long Number, Func<bool> HasLaterWrites)> _active = [];

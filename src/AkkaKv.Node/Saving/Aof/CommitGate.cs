@@ -2,7 +2,11 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Holds replies until the writes that they depend on are safe. The writes must be written to the append-only file, so that a crash of the process loses nothing, and with <c>always</c> also fsynced. With a quorum, a majority of the data nodes must have them. Replies that wait at the same time share one write, one fsync and one confirmation, while the keyspace executes other requests. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// Holds replies until the writes that they depend on are safe. The writes must be written to the append-only file, so that a crash of the process loses
+/// nothing, and with <c>always</c> also fsynced. With a quorum, a majority of the data nodes must have them. Replies that wait at the same time share one
+/// write, one fsync and one confirmation, while the keyspace executes other requests. Used only inside the keyspace actor.
+/// </summary>
 /// <param name="clock">The clock that times a reply's wait for a majority.</param>
 /// <param name="quorum">The quorum of the shard; null if the engine has no replication.</param>
 internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
@@ -26,7 +30,10 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     /// <summary>The quorum of the shard.</summary>
     public IReplyQuorum? Quorum => quorum;
 
-    /// <summary>Whether client writes are refused during the current keyspace message because the append-only file cannot be written. Changes that are still appended, such as expired keys, are not acknowledged to any client, so replies do not wait for them.</summary>
+    /// <summary>
+    /// Whether client writes are refused during the current keyspace message because the append-only file cannot be written. Changes that are still appended,
+    /// such as expired keys, are not acknowledged to any client, so replies do not wait for them.
+    /// </summary>
     public bool AreWritesRefused { get; set; }
 
     /// <summary>The offset in the append-only file's stream after which a client's next writes would go; for <see cref="HasWrittenSince"/>.</summary>

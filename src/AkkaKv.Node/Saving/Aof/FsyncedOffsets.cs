@@ -1,6 +1,9 @@
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Translates the progress of the append-only file into a replication offset, using pairs of both offsets recorded after keyspace messages. Not every pair is recorded, so the result may lag by at most the commands executed during one disk operation.</summary>
+/// <summary>
+/// Translates the progress of the append-only file into a replication offset, using pairs of both offsets recorded after keyspace messages. Not every pair is
+/// recorded, so the result may lag by at most the commands executed during one disk operation.
+/// </summary>
 internal sealed class FsyncedOffsets
 {
     private const int PairsMax = 64;

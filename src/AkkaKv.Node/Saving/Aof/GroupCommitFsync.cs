@@ -3,7 +3,10 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>With <c>appendfsync always</c>, the requests that arrive together at a socket thread are executed first and then share one fsync, which the keyspace actor runs on that same thread. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// With <c>appendfsync always</c>, the requests that arrive together at a socket thread are executed first and then share one fsync, which the keyspace actor
+/// runs on that same thread. Used only inside the keyspace actor.
+/// </summary>
 /// <param name="network">Runs a callback at the end of the socket thread's event loop iteration.</param>
 /// <param name="keyspace">The keyspace's mailbox.</param>
 /// <param name="fsync">Writes and fsyncs the pending bytes of the append-only file.</param>
@@ -13,7 +16,10 @@ internal sealed class GroupCommitFsync(INetwork network, IMailbox keyspace, Acti
     private long _leftAt = -1;
     private bool _isComing;
 
-    /// <summary>Whether the appended bytes will be fsynced at the end of the socket thread's event loop iteration. If false, the append-only file's writer must be woken.</summary>
+    /// <summary>
+    /// Whether the appended bytes will be fsynced at the end of the socket thread's event loop iteration. If false, the append-only file's writer must be
+    /// woken.
+    /// </summary>
     public bool Takes(AofStream stream)
     {
         if (_isComing || stream is not { IsAlways: true, WaitingBytes: > 0 } || stream.EndOffset == _leftAt)

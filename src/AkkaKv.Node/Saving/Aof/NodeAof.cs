@@ -5,7 +5,10 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>The append-only file of a node: whether it is on, which file takes the stream of commands, and when it is rewritten. <see cref="AofState"/> lists the states. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// The append-only file of a node: whether it is on, which file takes the stream of commands, and when it is rewritten. <see cref="AofState"/> lists the
+/// states. Used only inside the keyspace actor.
+/// </summary>
 internal sealed class NodeAof
 {
     private readonly SavingContext _context;
@@ -138,7 +141,10 @@ internal sealed class NodeAof
         }
     }
 
-    /// <summary>Decides before each keyspace message whether writes are refused. This stays fixed while the message is handled, so that the reply to a write is never mistaken for one that need not wait when a disk error appears or clears meanwhile.</summary>
+    /// <summary>
+    /// Decides before each keyspace message whether writes are refused. This stays fixed while the message is handled, so that the reply to a write is never
+    /// mistaken for one that need not wait when a disk error appears or clears meanwhile.
+    /// </summary>
     public void BeginTurn()
     {
         _errorOfTurn = _state == AofState.On ? Stream?.Writer.Error : null;

@@ -8,7 +8,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Aggregation.Planning;
 
-/// <summary>Assigns columns to the properties of an FT.AGGREGATE request, and splits its clauses into stages. A field is loaded just before its first use, regardless of where LOAD appears, so nothing unnecessary is loaded for rows that a filter or a limit drops.</summary>
+/// <summary>
+/// Assigns columns to the properties of an FT.AGGREGATE request, and splits its clauses into stages. A field is loaded just before its first use, regardless of
+/// where LOAD appears, so nothing unnecessary is loaded for rows that a filter or a limit drops.
+/// </summary>
 internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDictionary<string, byte[]> parameters)
 {
     private const string ScoreName = "__score";

@@ -3,7 +3,10 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Reducers;
 
-/// <summary>The COUNT_DISTINCTISH reducer. It estimates the count from the lowest hashes: the more distinct values there are, the closer to zero those lie. The standard error is about 3 %.</summary>
+/// <summary>
+/// The COUNT_DISTINCTISH reducer. It estimates the count from the lowest hashes: the more distinct values there are, the closer to zero those lie. The standard
+/// error is about 3 %.
+/// </summary>
 internal sealed class DistinctEstimateReducer(int column, AggregationBudget budget) : LowestHashReducer(column, Size, budget)
 {
     /// <summary>The number of hashes kept per group. With fewer distinct values, the count is exact.</summary>

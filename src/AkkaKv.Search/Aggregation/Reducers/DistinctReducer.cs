@@ -6,7 +6,10 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Reducers;
 
-/// <summary>The COUNT_DISTINCT reducer, and the base class of other reducers that need each group's distinct values. Each state that it exports is a value and its number of occurrences.</summary>
+/// <summary>
+/// The COUNT_DISTINCT reducer, and the base class of other reducers that need each group's distinct values. Each state that it exports is a value and its
+/// number of occurrences.
+/// </summary>
 internal class DistinctReducer(int column, AggregationBudget budget) : Reducer(column)
 {
     // The pairs of a group and a value are in one table for all groups, since most groups are small.

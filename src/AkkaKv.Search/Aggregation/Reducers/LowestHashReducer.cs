@@ -5,7 +5,10 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Reducers;
 
-/// <summary>Keeps the items with the lowest hashes in each group. They form a uniform sample that is the same on every node, and the shards' samples can be merged into one. Each exported state is a hash and its item.</summary>
+/// <summary>
+/// Keeps the items with the lowest hashes in each group. They form a uniform sample that is the same on every node, and the shards' samples can be merged into
+/// one. Each exported state is a hash and its item.
+/// </summary>
 internal abstract class LowestHashReducer(int column, int size, AggregationBudget budget) : Reducer(column)
 {
     private static readonly Comparer<(double Hash, Value Item)> ByHash = Comparer<(double Hash, Value Item)>.Create((a, b) => a.Hash.CompareTo(b.Hash));

@@ -4,7 +4,10 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Reducers;
 
-/// <summary>The QUANTILE reducer: the smallest of a group's numbers such that the given fraction of them is at or below it. The result is exact, whereas Redis estimates it.</summary>
+/// <summary>
+/// The QUANTILE reducer: the smallest of a group's numbers such that the given fraction of them is at or below it. The result is exact, whereas Redis estimates
+/// it.
+/// </summary>
 internal sealed class QuantileReducer(int column, double share, AggregationBudget budget) : DistinctReducer(column, budget)
 {
     private readonly ChunkList<(double Count, double Passed, double Result)> _groups = new(budget);

@@ -4,7 +4,9 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Reducers;
 
-/// <summary>The RANDOM_SAMPLE reducer. The hash includes the row's key, so a value's chance of being sampled is proportional to the number of rows that have it.</summary>
+/// <summary>
+/// The RANDOM_SAMPLE reducer. The hash includes the row's key, so a value's chance of being sampled is proportional to the number of rows that have it.
+/// </summary>
 internal sealed class SampleReducer(int column, int size, AggregationBudget budget) : LowestHashReducer(column, size, budget)
 {
     private readonly ValueWriter _items = new();

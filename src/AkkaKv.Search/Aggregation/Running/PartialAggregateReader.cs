@@ -6,7 +6,10 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>Reads a shard's partial aggregation result, as written by <see cref="PartialAggregateWriter"/>. The checksums detect only accidental damage. Records are validated too, because a client could also send such data.</summary>
+/// <summary>
+/// Reads a shard's partial aggregation result, as written by <see cref="PartialAggregateWriter"/>. The checksums detect only accidental damage. Records are
+/// validated too, because a client could also send such data.
+/// </summary>
 internal static class PartialAggregateReader
 {
     private const int BlockBytesMax = 2 * AggregateLimits.RowBytesMax;

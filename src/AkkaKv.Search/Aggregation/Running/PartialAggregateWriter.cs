@@ -6,7 +6,10 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>Writes a shard's partial aggregation result: blocks of whole records, then an empty block. Each block has its length and a checksum, which also covers the earlier blocks and the pipeline's fingerprint.</summary>
+/// <summary>
+/// Writes a shard's partial aggregation result: blocks of whole records, then an empty block. Each block has its length and a checksum, which also covers the
+/// earlier blocks and the pipeline's fingerprint.
+/// </summary>
 internal sealed class PartialAggregateWriter(IBufferWriter<byte> output, ulong shape, QueryWorkMeter meter)
 {
     public const int HeaderBytes = sizeof(int) + sizeof(ulong);

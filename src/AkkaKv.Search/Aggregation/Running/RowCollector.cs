@@ -3,7 +3,9 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>Executes the sort or grouping that ends a pipeline stage. It collects rows, or each shard's results for that stage, and then passes rows to the next stage.</summary>
+/// <summary>
+/// Executes the sort or grouping that ends a pipeline stage. It collects rows, or each shard's results for that stage, and then passes rows to the next stage.
+/// </summary>
 internal abstract class RowCollector
 {
     /// <summary>The number of results before any LIMIT.</summary>

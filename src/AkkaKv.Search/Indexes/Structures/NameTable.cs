@@ -5,7 +5,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Search.Indexes.Structures;
 
-/// <summary>A table of names (byte strings), each with a small id and a value, and searchable by name or id. An entry's memory block holds the id and then the value, and never moves.</summary>
+/// <summary>
+/// A table of names (byte strings), each with a small id and a value, and searchable by name or id. An entry's memory block holds the id and then the value,
+/// and never moves.
+/// </summary>
 internal sealed unsafe class NameTable<TValue>
     where TValue : unmanaged
 {

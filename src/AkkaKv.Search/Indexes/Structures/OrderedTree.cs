@@ -6,7 +6,10 @@ namespace AkkaKv.Search.Indexes.Structures;
 /// A set in native memory: a B+tree that counts its entries, so the size of any range is known in logarithmic time. It has no cursors. A reader copies
 /// some entries and later asks for those after the last one, so writes in between do no harm.
 /// </summary>
-/// <remarks>Callers define the order by passing a probe, which compares the sought key with an entry. A branch holds a copy of its first entry and never of a removed one, so an entry may be a pointer to its key. If memory runs out, the set is unchanged. Removal allocates nothing.</remarks>
+/// <remarks>
+/// Callers define the order by passing a probe, which compares the sought key with an entry. A branch holds a copy of its first entry and never of a removed
+/// one, so an entry may be a pointer to its key. If memory runs out, the set is unchanged. Removal allocates nothing.
+/// </remarks>
 internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
     where TEntry : unmanaged
 {

@@ -86,7 +86,10 @@ internal sealed class MissingFieldCondition(MatchContext context, MissingFieldNo
     }
 }
 
-/// <summary>A query condition that a document contains a term matching a pattern. The test compares the document's own terms with the pattern. Expanding the pattern to all matching terms serves only to find candidates, and is abandoned if there is a cheaper way.</summary>
+/// <summary>
+/// A query condition that a document contains a term matching a pattern. The test compares the document's own terms with the pattern. Expanding the pattern to
+/// all matching terms serves only to find candidates, and is abandoned if there is a cheaper way.
+/// </summary>
 internal abstract class PatternCondition(MatchContext context, double weight, TermExpansion expansion) : Condition(context, weight)
 {
     /// <summary>The most terms that a pattern is expanded to. If it selects more, all documents are tested.</summary>

@@ -75,7 +75,8 @@ internal sealed class DataScenarios(ArgumentPool pool, SessionOptions options)
             yield return Of(pool.Pick($"GET {Counter(tag)}", $"GET {Counter(tag)}", $"INCR {Counter()}", $"INCR {Counter(tag)}", "UNWATCH", "SELECT 1"));
         }
 
-        // The router learns a script when its EVAL is queued, and loads it into a shard when its EVALSHA is queued. Other scenarios must not be interleaved with these steps.
+        // The router learns a script when its EVAL is queued, and loads it into a shard when its EVALSHA is queued. Other scenarios must not be interleaved
+        // with these steps.
         string script = $"return(redis.call('incrby',KEYS[1],{pool.Random.Next(1_000_000)}))";
         bool isLoaded = pool.Chance(30);
         if (isLoaded)

@@ -17,7 +17,10 @@ internal enum RequestTreatment
     LeftOut,
 }
 
-/// <summary>Decides, for one connection, which requests the router may answer differently from a single server according to docs/compatibility.md. The connection's state is derived from the single server's replies, so a session stays valid when steps are removed.</summary>
+/// <summary>
+/// Decides, for one connection, which requests the router may answer differently from a single server according to docs/compatibility.md. The connection's
+/// state is derived from the single server's replies, so a session stays valid when steps are removed.
+/// </summary>
 internal sealed class DocumentedDifferences(SessionOptions options)
 {
     private static readonly string[] Split = ["MGET", "MSET", "DEL", "UNLINK", "EXISTS", "TOUCH", "SSUBSCRIBE", "SUNSUBSCRIBE"];

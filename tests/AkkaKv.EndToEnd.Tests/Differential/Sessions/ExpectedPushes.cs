@@ -2,7 +2,11 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>The pub/sub messages and cache invalidations that the single server has sent on one connection, and that the router must still send. Messages of one channel keep their order. The router must invalidate a key at least once for each pipeline in which the single server did, and no more often in total, because a server may merge the invalidations of one pipeline.</summary>
+/// <summary>
+/// The pub/sub messages and cache invalidations that the single server has sent on one connection, and that the router must still send. Messages of one channel
+/// keep their order. The router must invalidate a key at least once for each pipeline in which the single server did, and no more often in total, because a
+/// server may merge the invalidations of one pipeline.
+/// </summary>
 internal sealed class ExpectedPushes(SessionOptions options)
 {
     private const string AllKeys = "all keys";
@@ -12,7 +16,9 @@ internal sealed class ExpectedPushes(SessionOptions options)
     private readonly Dictionary<string, int> _allowed = [];
     private readonly HashSet<string> _due = [];
 
-    /// <summary>The keys invalidated since the router last invalidated the client's whole cache on its own. Keys read before that need no further invalidation.</summary>
+    /// <summary>
+    /// The keys invalidated since the router last invalidated the client's whole cache on its own. Keys read before that need no further invalidation.
+    /// </summary>
     private HashSet<string>? _invalidatedSinceFlush;
 
     /// <summary>An expected push that the router has not sent yet; null if none is missing.</summary>

@@ -1,6 +1,9 @@
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>Generates a random session of several clients. Each client runs scenarios, such as a transaction or a login, whose steps are split into pipelines at random and interleaved with other clients' steps. Each seed omits some kinds of scenario, so that the remaining kinds interact often.</summary>
+/// <summary>
+/// Generates a random session of several clients. Each client runs scenarios, such as a transaction or a login, whose steps are split into pipelines at random
+/// and interleaved with other clients' steps. Each seed omits some kinds of scenario, so that the remaining kinds interact often.
+/// </summary>
 internal static class SessionGenerator
 {
     public const int Clients = 4;

@@ -1,6 +1,9 @@
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>Runs one session against a single server and against a router. Each pipeline first goes to the single server request by request, which shows each request's effect on every connection. The router then gets the whole pipeline at once, and must produce the same effects.</summary>
+/// <summary>
+/// Runs one session against a single server and against a router. Each pipeline first goes to the single server request by request, which shows each request's
+/// effect on every connection. The router then gets the whole pipeline at once, and must produce the same effects.
+/// </summary>
 internal sealed class SessionRun(ISessionServer singleServer, ISessionServer routerServer, SessionOptions options) : IDisposable
 {
     /// <summary>Broadcast invalidations leave at the end of a pipeline, and these commands decide whether they still reach a connection.</summary>

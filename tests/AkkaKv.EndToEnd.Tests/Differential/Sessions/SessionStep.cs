@@ -20,7 +20,9 @@ internal enum ConnectionEnding
 /// <param name="Ending">What the client does with its connection after the requests.</param>
 internal sealed record SessionStep(IReadOnlyList<Request> Requests, ConnectionEnding Ending = ConnectionEnding.None)
 {
-    /// <summary>The number of the pipeline ("turn") that the step belongs to. The next pipeline is sent only when all effects of this one are complete.</summary>
+    /// <summary>
+    /// The number of the pipeline ("turn") that the step belongs to. The next pipeline is sent only when all effects of this one are complete.
+    /// </summary>
     public int Turn { get; init; }
 
     /// <summary>The number of the client that sends the step's requests. It connects if it has no connection.</summary>

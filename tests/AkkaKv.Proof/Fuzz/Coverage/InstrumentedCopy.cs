@@ -2,7 +2,9 @@ using SharpFuzz;
 
 namespace AkkaKv.Proof.Fuzz.Coverage;
 
-/// <summary>A copy of this program that is instrumented to record branch coverage. Only the parsing code is instrumented, so the rest runs at full speed.</summary>
+/// <summary>
+/// A copy of this program that is instrumented to record branch coverage. Only the parsing code is instrumented, so the rest runs at full speed.
+/// </summary>
 internal sealed class InstrumentedCopy : IDisposable
 {
     private static readonly string[] Instrumented =

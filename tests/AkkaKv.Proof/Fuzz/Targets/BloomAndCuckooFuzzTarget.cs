@@ -8,7 +8,10 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes Bloom and cuckoo filters, as LOADCHUNK headers and as RESTORE payloads. An accepted filter must accept a chunk and new items, find those items, and survive DUMP and RESTORE unchanged.</summary>
+/// <summary>
+/// Fuzzes Bloom and cuckoo filters, as LOADCHUNK headers and as RESTORE payloads. An accepted filter must accept a chunk and new items, find those items, and
+/// survive DUMP and RESTORE unchanged.
+/// </summary>
 internal sealed class BloomAndCuckooFuzzTarget : IFuzzTarget
 {
     public const string TargetName = "filter";
@@ -138,7 +141,9 @@ internal sealed class BloomAndCuckooFuzzTarget : IFuzzTarget
         }
     }
 
-    /// <summary>Creates a filter with the fuzz input as its header, and writes the input's first byte as the filter's last byte. False if the header is refused.</summary>
+    /// <summary>
+    /// Creates a filter with the fuzz input as its header, and writes the input's first byte as the filter's last byte. False if the header is refused.
+    /// </summary>
     private bool TryCreate(byte[] input)
     {
         if (BloomAccess.Measure(input) is > 0 and <= BytesMax and var bits)

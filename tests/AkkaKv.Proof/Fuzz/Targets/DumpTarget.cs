@@ -37,7 +37,8 @@ internal sealed class DumpTarget : IFuzzTarget
     public void Run(byte[] input)
     {
         DumpPayload.IsIntact(input);
-        // RESTORE rejects a payload that is too short for its version and checksum before loading it. The checksum itself is not verified here: the parser must be safe without it.
+        // RESTORE rejects a payload that is too short for its version and checksum before loading it. The checksum itself is not verified here: the parser must
+        // be safe without it.
         if (input.Length < 10)
         {
             return;

@@ -9,7 +9,10 @@ using AkkaKv.Tests.Keyspace.Json;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes JSON documents. As text, an input must parse as it does in System.Text.Json. As the CBOR of a RESTORE payload, it must be refused or give a document that prints as valid JSON.</summary>
+/// <summary>
+/// Fuzzes JSON documents. As text, an input must parse as it does in System.Text.Json. As the CBOR of a RESTORE payload, it must be refused or give a document
+/// that prints as valid JSON.
+/// </summary>
 internal sealed class JsonTextTarget : IFuzzTarget
 {
     public const string TargetName = "json";

@@ -4,7 +4,10 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes RDB loading, with the input whole and split in two. Loaded data must be fully readable, and survive saving and loading again. Checksums are not verified, or almost every input would be rejected early.</summary>
+/// <summary>
+/// Fuzzes RDB loading, with the input whole and split in two. Loaded data must be fully readable, and survive saving and loading again. Checksums are not
+/// verified, or almost every input would be rejected early.
+/// </summary>
 internal sealed class RdbTarget : IFuzzTarget
 {
     public const string TargetName = "rdb";

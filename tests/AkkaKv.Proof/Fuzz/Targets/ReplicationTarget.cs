@@ -91,7 +91,8 @@ internal sealed class ReplicationTarget : IFuzzTarget
                 break;
             }
         }
-        // Leave the position out if the link was dropped: how much invalid input is consumed depends on how it is split. The position at which the command stream starts must not.
+        // Leave the position out if the link was dropped: how much invalid input is consumed depends on how it is split. The position at which the command
+        // stream starts must not.
         return link.State == UpstreamState.Waiting ? seen.ToString() : $"{seen}{loaded} then {link.State} at {at}";
     }
 

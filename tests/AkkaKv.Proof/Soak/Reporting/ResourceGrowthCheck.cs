@@ -4,7 +4,8 @@ using AkkaKv.Proof.Soak.Watching;
 namespace AkkaKv.Proof.Soak.Reporting;
 
 /// <summary>The resource use of one run of a process, after warm-up and at the end.</summary>
-internal sealed record ProcessResourceGrowth(string Name, int Start, TimeSpan Age, long ResidentKbEarly, long ResidentKbLate, int HandlesEarly, int HandlesLate);
+internal sealed record ProcessResourceGrowth(
+    string Name, int Start, TimeSpan Age, long ResidentKbEarly, long ResidentKbLate, int HandlesEarly, int HandlesLate);
 
 /// <summary>Looks for memory and handles that only grow.</summary>
 internal static class ResourceGrowthCheck

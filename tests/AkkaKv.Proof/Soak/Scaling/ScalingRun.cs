@@ -40,7 +40,8 @@ internal static class ScalingRun
         IWorkload[] workloads =
         [
             .. counters, .. WorkloadPlan.OfRoute(router, replicas: 0), new DeleteWorkload(WorkloadPlan.DeletePrefix),
-            new UniqueElementAddWorkload("RPUSH", WorkloadPlan.Collections[0], "a", 0), new UniqueElementAddWorkload("SADD", WorkloadPlan.Collections[2], "b", 0),
+            new UniqueElementAddWorkload("RPUSH", WorkloadPlan.Collections[0], "a", 0),
+            new UniqueElementAddWorkload("SADD", WorkloadPlan.Collections[2], "b", 0),
         ];
         WorkloadClient[] clients = [.. workloads.Select((workload, i) => new WorkloadClient(router, workload, history, paceMs, new Random((seed * 1000) + i)))];
         await ServesAsync(clients[0], clock);

@@ -4,7 +4,10 @@ using AkkaKv.Server.Local;
 
 namespace AkkaKv.Proof.Soak.Topology;
 
-/// <summary>The processes of <c>akkakv local</c>, each started separately with <c>akkakv node</c>, so that it can be killed and restarted. If network faults are simulated, every port is behind a proxy, and the processes announce the proxies' addresses.</summary>
+/// <summary>
+/// The processes of <c>akkakv local</c>, each started separately with <c>akkakv node</c>, so that it can be killed and restarted. If network faults are
+/// simulated, every port is behind a proxy, and the processes announce the proxies' addresses.
+/// </summary>
 internal sealed class SoakTestCluster : IDisposable
 {
     private const int ProxyOffset = 60;

@@ -6,7 +6,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Backups.Archives;
 
-/// <summary>Feeds an archive writer with synthetic snapshots and command logs of two shards. Their content is derived from the replication offsets, so any restore point can be verified.</summary>
+/// <summary>
+/// Feeds an archive writer with synthetic snapshots and command logs of two shards. Their content is derived from the replication offsets, so any restore point
+/// can be verified.
+/// </summary>
 internal sealed class SyntheticBackupSource(JobEventLoop loop, ArchiveWriter writer)
 {
     public const int CommandBytes = 32;

@@ -67,7 +67,10 @@ internal sealed class CopyRun(ClusterSimulation source, BackupPlan plan, DataLos
         }
     }
 
-    /// <summary>Whether the copy's failure is acceptable. It may demand --replace if either cluster has lost its data, or if a cutover was interrupted while it took the target out of import mode.</summary>
+    /// <summary>
+    /// Whether the copy's failure is acceptable. It may demand --replace if either cluster has lost its data, or if a cutover was interrupted while it took the
+    /// target out of import mode.
+    /// </summary>
     protected override bool IsExpected(BackupException failure, long startedAtMs)
     {
         return failure.IsTransient

@@ -13,7 +13,10 @@ internal sealed record HistoryStep(Request Request, RespValue? Expected, Request
 }
 
 /// <summary>The states of a group of keys that are consistent with all replies so far.</summary>
-/// <remarks>Allowing a data loss or an eviction before every request multiplies the states. So the non-exhaustive search assumes one only when nothing else explains a reply. Every state that it finds is possible, but if it finds none, only an exhaustive search proves a violation.</remarks>
+/// <remarks>
+/// Allowing a data loss or an eviction before every request multiplies the states. So the non-exhaustive search assumes one only when nothing else explains a
+/// reply. Every state that it finds is possible, but if it finds none, only an exhaustive search proves a violation.
+/// </remarks>
 internal sealed class PossibleKeyGroupStates(ReferenceKeys keys, WorkloadTarget target, bool isExhaustive)
 {
     private const long WorkMax = 20_000;

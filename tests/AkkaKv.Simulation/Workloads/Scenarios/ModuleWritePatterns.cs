@@ -30,7 +30,8 @@ internal static class ModuleWritePatterns
         _ => Write("BF.ADD", draw.Key, Item(draw)),
     });
 
-    private static readonly KeyGroupWritePattern Cuckoo = Created(["cuckoo"], (_, key) => ["CF.RESERVE", key, "16", "MAXITERATIONS", "4"], draw => draw.Roll(10) switch
+    private static readonly KeyGroupWritePattern Cuckoo = Created(
+        ["cuckoo"], (_, key) => ["CF.RESERVE", key, "16", "MAXITERATIONS", "4"], draw => draw.Roll(10) switch
     {
         0 => Write("CF.ADDNX", draw.Key, Item(draw)),
         1 => Write("CF.INSERTNX", draw.Key, "ITEMS", Item(draw), Item(draw)),
@@ -123,7 +124,8 @@ internal static class ModuleWritePatterns
         };
     });
 
-    private static KeyGroupWritePattern Document(int records, int textLength) => Created(["json"], (_, key) => ["JSON.SET", key, "$", FirstText(records), "NX"], draw =>
+    private static KeyGroupWritePattern Document(int records, int textLength) =>
+        Created(["json"], (_, key) => ["JSON.SET", key, "$", FirstText(records), "NX"], draw =>
     {
         var (text, index) = ($"\"{draw.Text(textLength)}\"", draw.Roll(records));
         return draw.Roll(16) switch

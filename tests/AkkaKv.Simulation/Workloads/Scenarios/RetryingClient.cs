@@ -3,7 +3,10 @@ using AkkaKv.Simulation.Workloads.Reference;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>Sends transactions that must not run twice, like a library that retries them after a disconnect. If a running server closes the connection, the transaction counts as refused and must have no effect. A second, idle connection shows whether the server is still running.</summary>
+/// <summary>
+/// Sends transactions that must not run twice, like a library that retries them after a disconnect. If a running server closes the connection, the transaction
+/// counts as refused and must have no effect. A second, idle connection shows whether the server is still running.
+/// </summary>
 internal sealed class RetryingClient(WorkloadContext context, ReferenceEngine reference, SimulationRandom random)
 {
     private const int GroupLengthMax = 20;

@@ -4,11 +4,14 @@ using AkkaKv.Simulation.Workloads.Reference;
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
 /// <summary>Works on a group of keys for a while, then leaves it to the final check and begins another.</summary>
-internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine reference, SimulationRandom random, string role, params KeyGroupWritePattern[] shapes)
+internal sealed class SequentialClient(
+    WorkloadContext context, ReferenceEngine reference, SimulationRandom random, string role, params KeyGroupWritePattern[] shapes)
 {
     private const int PipelineLengthMax = 3;
 
-    /// <summary>The most requests per group of keys when writes may be lost. Any subsequence of the writes may then survive, so histories must be short.</summary>
+    /// <summary>
+    /// The most requests per group of keys when writes may be lost. Any subsequence of the writes may then survive, so histories must be short.
+    /// </summary>
     private const int LossyGroupLengthMax = 20;
 
     private readonly Client _client = new(context, random, role);

@@ -8,7 +8,10 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Backups.Replay;
 
-/// <summary>A restore target that executes each command at once on an engine in import-mode. It always reports its batch as full, so it sees every position at which a batch may end.</summary>
+/// <summary>
+/// A restore target that executes each command at once on an engine in import-mode. It always reports its batch as full, so it sees every position at which a
+/// batch may end.
+/// </summary>
 internal sealed class EngineRestoreTarget : IReplayTarget
 {
     public const string EndOfBatch = "|";

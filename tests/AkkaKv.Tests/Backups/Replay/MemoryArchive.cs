@@ -3,7 +3,10 @@ using AkkaKv.Backup.Archives;
 
 namespace AkkaKv.Tests.Backups.Replay;
 
-/// <summary>An in-memory backup archive that a test fills with backup chains (a snapshot and the commands after it) and restore points. Its reads end in the middle of commands.</summary>
+/// <summary>
+/// An in-memory backup archive that a test fills with backup chains (a snapshot and the commands after it) and restore points. Its reads end in the middle of
+/// commands.
+/// </summary>
 internal sealed class MemoryArchive : IArchiveReader
 {
     private const int PieceBytes = 997;
@@ -14,7 +17,9 @@ internal sealed class MemoryArchive : IArchiveReader
 
     public int BaseReads { get; private set; }
 
-    /// <summary>Adds a backup chain whose snapshot was taken at the current end of a replication stream, and returns its id. Both lists may grow later.</summary>
+    /// <summary>
+    /// Adds a backup chain whose snapshot was taken at the current end of a replication stream, and returns its id. Both lists may grow later.
+    /// </summary>
     public string Add(byte[] rdb, List<byte> stream, List<DatabaseEvent> events, string? replaces = null)
     {
         var id = $"chain-{_chains.Count}";

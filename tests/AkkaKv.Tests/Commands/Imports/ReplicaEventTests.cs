@@ -3,7 +3,9 @@ using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Commands.Imports;
 
-/// <summary>A replica publishes no keyspace events for the writes of a slot move, whether its slot map is ahead of its master's replication stream or behind it.</summary>
+/// <summary>
+/// A replica publishes no keyspace events for the writes of a slot move, whether its slot map is ahead of its master's replication stream or behind it.
+/// </summary>
 public sealed class ReplicaEventTests
 {
     [Fact]

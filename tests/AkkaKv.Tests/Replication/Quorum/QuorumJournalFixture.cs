@@ -7,7 +7,9 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Replication.Quorum;
 
-/// <summary>Simulates one run of a data node with only its quorum.json: the journal and that file are real, and the data files are represented by values.</summary>
+/// <summary>
+/// Simulates one run of a data node with only its quorum.json: the journal and that file are real, and the data files are represented by values.
+/// </summary>
 internal sealed class QuorumJournalFixture
 {
     public const string Boot = "first boot";
@@ -40,7 +42,9 @@ internal sealed class QuorumJournalFixture
     /// <summary>An RDB file that is saved now.</summary>
     public LoadedFiles RdbFile => AppendOnlyFile with { IsAppendOnly = false };
 
-    /// <summary>Simulates loading the data files. The node then continues their replication history, unless it is a master that still waits to learn its role.</summary>
+    /// <summary>
+    /// Simulates loading the data files. The node then continues their replication history, unless it is a master that still waits to learn its role.
+    /// </summary>
     public QuorumJournalFixture Load(LoadedFiles files, bool keepsStream = true)
     {
         Verdict = Journal.Examine(files);

@@ -169,7 +169,8 @@ public sealed class SavedIndexesTests : IDisposable
         using var snapshot = store.TryBeginSnapshot()!;
         var output = new ArrayBufferWriter<byte>();
         Assert.True(
-            new StoreRdbWriter(snapshot, output, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null) { IndexDefinitions = requests }).Continue(int.MaxValue));
+            new StoreRdbWriter(snapshot, output, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null) { IndexDefinitions = requests })
+                .Continue(int.MaxValue));
         return output.WrittenSpan.ToArray();
     }
 

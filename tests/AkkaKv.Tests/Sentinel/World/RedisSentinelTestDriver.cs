@@ -3,7 +3,9 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
 
-/// <summary>A sentinel monitor that remembers its votes, in a simulation where links open at once, and every PING and INFO is answered unless its link is cut off.</summary>
+/// <summary>
+/// A sentinel monitor that remembers its votes, in a simulation where links open at once, and every PING and INFO is answered unless its link is cut off.
+/// </summary>
 internal sealed class RedisSentinelTestDriver
 {
     private readonly SentinelOutbox _outbox = new();

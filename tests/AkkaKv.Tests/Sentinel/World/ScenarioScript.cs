@@ -4,7 +4,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
 
-/// <summary>Runs a scenario file. Lines that start with <c>#</c> are comments, those with <c>&gt;</c> are commands, and all others are the expected output of the commands before them. <see cref="Run"/> returns the file with the actual output.</summary>
+/// <summary>
+/// Runs a scenario file. Lines that start with <c>#</c> are comments, those with <c>&gt;</c> are commands, and all others are the expected output of the
+/// commands before them. <see cref="Run"/> returns the file with the actual output.
+/// </summary>
 internal sealed class ScenarioScript
 {
     private readonly SentinelGroupSimulation _world = new();

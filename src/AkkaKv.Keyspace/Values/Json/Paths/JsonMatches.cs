@@ -78,7 +78,10 @@ public sealed class JsonMatches
         return order[Math.Max(kept, 0)..];
     }
 
-    /// <summary>The indexes of the matches that are not nested inside another match, ordered for removal: siblings are adjacent and in document order, and their parents are in the order of <see cref="InEditOrder"/>. The document's root must not be a match.</summary>
+    /// <summary>
+    /// The indexes of the matches that are not nested inside another match, ordered for removal: siblings are adjacent and in document order, and their parents
+    /// are in the order of <see cref="InEditOrder"/>. The document's root must not be a match.
+    /// </summary>
     public ReadOnlySpan<int> OutermostByParent()
     {
         Span<int> order = OutermostInEditOrder();

@@ -292,7 +292,9 @@ public sealed class JsonPathEvaluator
         return isNegated;
     }
 
-    /// <summary>Evaluates a filter operand and returns its number of values. Values from the document, unlike literals, are pushed onto the operand stack.</summary>
+    /// <summary>
+    /// Evaluates a filter operand and returns its number of values. Values from the document, unlike literals, are pushed onto the operand stack.
+    /// </summary>
     private int Evaluate(int at, JsonValue current)
     {
         ref readonly PathNode term = ref _path.Nodes[at];
