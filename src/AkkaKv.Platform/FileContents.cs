@@ -1,6 +1,6 @@
 namespace AkkaKv.Platform;
 
-/// <summary>One read of a group of small files: the bytes of each, or why it could not be read.</summary>
+/// <summary>The result of reading a group of small files once. For each file it holds either the bytes or the reason why the file could not be read.</summary>
 public sealed class FileContents
 {
     private const int MegabytesMax = 4;

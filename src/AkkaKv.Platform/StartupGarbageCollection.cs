@@ -1,9 +1,6 @@
 namespace AkkaKv.Platform;
 
-/// <summary>
-/// Collects garbage once when a process has started. Left alone, the collector moves the start's 2 MB of long-lived objects to the oldest generation under the
-/// first load, in a pause several times as long as the usual ones.
-/// </summary>
+/// <summary>Collects garbage once after the process has started. Otherwise the collector would promote the 2 MB of long-lived startup objects to the oldest generation while serving the first requests, in a pause several times as long as usual.</summary>
 public static class StartupGarbageCollection
 {
     /// <summary>Moves all live objects to the oldest generation and gives the free memory back. It stops all threads for some milliseconds.</summary>

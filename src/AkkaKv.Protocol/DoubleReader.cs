@@ -9,7 +9,7 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public static class DoubleReader
 {
-    // The most hexadecimal digits that fit 64 bits. Of further digits, it only matters whether they are zero.
+    // The maximum number of hexadecimal digits that fit in 64 bits. Any further digits of a number affect the result only by whether they are all zero.
     private const int HexDigitsMax = 16;
     private const int ExponentMax = 100_000;
 

@@ -265,7 +265,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal OutputSegment? TailWith(int room) => _tail is { } tail && tail.Free >= room ? tail : null;
 
-    /// <summary>As <see cref="Advance(int)"/> without its checks, after <see cref="TailWith"/>.</summary>
+    /// <summary>Commits bytes written to the segment that <see cref="TailWith"/> returned. Unlike <see cref="Advance(int)"/>, it does not validate the count.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void Advance(OutputSegment tail, int count)
     {

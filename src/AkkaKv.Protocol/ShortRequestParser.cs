@@ -14,7 +14,7 @@ internal static class ShortRequestParser
 
     private const uint LineEnd = '\r' | ('\n' << 8);
 
-    /// <summary>An empty argument takes this many bytes, and so does a header of three digits.</summary>
+    /// <summary>The size in bytes of an empty RESP argument, which is also the size of a length header with three digits.</summary>
     private const int HeaderBytesMax = 6;
 
     /// <summary>

@@ -11,7 +11,7 @@ public static class ShortestDouble
     // The largest whole number that Redis writes with all its digits.
     private const double WholeMax = 1L << 62;
 
-    // The limits on a number's zeros, beyond which Redis writes it with an exponent.
+    // The limits on a number's trailing zeros, decimal places and magnitude that decide whether Redis writes the number with an exponent.
     private const int TrailingZerosMax = 7;
     private const int DecimalsMax = 6;
     private const int PlainMagnitudeMax = 3;

@@ -10,7 +10,7 @@ namespace AkkaKv.Replication;
 ///     └── Abort, time is over ┘          None, a master again ◄── Abort, the target refuses ────┘
 /// </code>
 /// </summary>
-/// <remarks>`now` is monotonic milliseconds. Errors are texts for the client.</remarks>
+/// <remarks>The failover coordinator's `now` arguments are monotonic milliseconds. The errors that it returns are texts to send to the client.</remarks>
 public sealed class FailoverCoordinator
 {
     private string? _host;

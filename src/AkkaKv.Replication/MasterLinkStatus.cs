@@ -18,5 +18,5 @@ public sealed record MasterLinkStatus(string Host, int Port, UpstreamState State
 
 /// <summary>A full resynchronisation in progress.</summary>
 /// <param name="TotalBytes">master_sync_total_bytes; 0 while not known.</param>
-/// <param name="ReadBytes">master_sync_read_bytes.</param>
+/// <param name="ReadBytes">The number of snapshot bytes received from the master so far (master_sync_read_bytes in INFO).</param>
 public sealed record SyncProgress(long TotalBytes, long ReadBytes);

@@ -63,7 +63,7 @@ public sealed class ReplicaHandshake
     /// <summary>Whether the replica could receive its snapshot on a second connection ("capa rdb-channel-repl"), which only Redis 8 and later offer.</summary>
     public bool OffersRdbChannel { get; private set; }
 
-    /// <summary>The first number of "version", which Valkey sends since 8.0, and our replicas for the sake of Valkey masters; 0 when it did not say.</summary>
+    /// <summary>The major version that the replica sent with REPLCONF version; 0 if it sent none. Valkey sends it since 8.0, and AkkaKv replicas send it for the sake of Valkey masters.</summary>
     public int ValkeyMajorVersion { get; private set; }
 
     /// <summary>Whether the sender hands over its master role only if this node has its whole stream ("capa lossless-failover", AkkaKv's own).</summary>

@@ -14,10 +14,10 @@ public interface IRouterHost
     /// <summary>A client id that no other client of any router has.</summary>
     long NextClientId();
 
-    /// <summary>Asks for calls of <see cref="RouterLoop.Tick"/>, until it returns false.</summary>
+    /// <summary>Asks the host to call <see cref="RouterLoop.Tick"/> periodically, until that method returns false.</summary>
     void RequestTicks();
 
-    /// <summary>Asks for calls of <see cref="RouterLoop.Cron"/>, until it returns false.</summary>
+    /// <summary>Asks the host to call <see cref="RouterLoop.Cron"/> periodically, until that method returns false.</summary>
     void RequestCron();
 
     /// <summary>Logs a warning.</summary>

@@ -10,7 +10,7 @@ namespace AkkaKv.Node.Saving;
 /// </summary>
 /// <param name="machine">The node's clock, disk and network.</param>
 /// <param name="files">The node's data files.</param>
-/// <param name="quorum">The node's name and the members; null: the shard has no quorum.</param>
+/// <param name="quorum">This node's name and the members of its shard's quorum; null if the shard has no quorum.</param>
 /// <param name="shard">Returns the current facts about the shard, on any thread.</param>
 /// <param name="others">Asks the other quorum members for their replication state.</param>
 /// <param name="log">The log for messages about the damaged files.</param>

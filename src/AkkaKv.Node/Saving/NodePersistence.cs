@@ -66,7 +66,7 @@ internal sealed class NodePersistence
     /// <summary>The numbers of keys loaded, and skipped as expired, at the start.</summary>
     public (long Keys, long Expired) Loaded { get; set; }
 
-    /// <summary>Converts between access clocks and the RDB's LRU or LFU data, as of now.</summary>
+    /// <summary>Converts between the keys' in-memory access clocks and the RDB's LRU or LFU data, relative to the current time.</summary>
     public AccessClockConverter KeyUse => Engine.KeyUseAt(_context.UnixMs);
 
     /// <summary>Whether writes are refused because the last save failed and <c>stop-writes-on-bgsave-error</c> is on.</summary>
@@ -146,10 +146,7 @@ internal sealed class NodePersistence
     /// node's own files remain. Returns what went wrong, or null; after an error the caller must not destroy the data.
     /// </summary>
     /// <param name="reason">Why the files are kept, as a clause for the log: "the node is about to load the data of ...".</param>
-    /// <param name="keepsAppending">
-    /// Whether commands that must not reach the kept set (deletions, for example) will be appended to the present append-only file. Its last increment is then
-    /// copied, not linked.
-    /// </param>
+    /// <param name="keepsAppending">Whether commands that must not reach the preserved copy (deletions, for example) will be appended to the current append-only file. If so, its last incremental file is copied instead of hard-linked.</param>
     public string? KeepFilesAside(string reason, bool keepsAppending = false)
     {
         try

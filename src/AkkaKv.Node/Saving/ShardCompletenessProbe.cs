@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Saving;
 /// (<see cref="ShardCompletenessCheck"/>) or the wait times out.
 /// </summary>
 /// <param name="machine">The node's clock, timers and network.</param>
-/// <param name="own">The node's name and the members.</param>
+/// <param name="own">This node's name and the members of its shard's quorum.</param>
 /// <param name="shard">Returns the current facts about the shard, on any thread.</param>
 /// <param name="others">Asks one quorum member for its replication state.</param>
 /// <param name="done">Called once, on any thread, with whether the other nodes have every acknowledged write.</param>

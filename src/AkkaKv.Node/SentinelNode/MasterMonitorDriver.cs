@@ -215,10 +215,7 @@ internal sealed class MasterMonitorDriver(
         return newest;
     }
 
-    /// <summary>
-    /// Most steps keep or postpone the deadline, so the timer is reset only for an earlier one. An early timer costs one step, which is cheaper than a new
-    /// timer per step.
-    /// </summary>
+    /// <summary>Most inputs keep or postpone the monitor's next deadline, so the timer is reset only for an earlier deadline. A timer that fires early costs one extra call of the monitor, which is cheaper than a new timer per input.</summary>
     private void ScheduleDeadline()
     {
         if (monitor.NextDeadline >= _timerAt)

@@ -29,7 +29,7 @@ internal static class SentinelConfiguration
         return (remembered ?? SentinelState.New(id)) with { MyId = id, AwaitsRestore = remembered?.AwaitsRestore ?? settings.Sentinel.AwaitsRestore };
     }
 
-    /// <summary>This sentinel's part in the agreement on the slot map; null if there are no shards.</summary>
+    /// <summary>Creates this sentinel's participant in the consensus on the slot map; null if the cluster has no shards.</summary>
     public static SlotMapConsensus? Agreement(NodeSettings settings, SentinelProfile profile, SentinelState state, Machine machine)
     {
         if (!settings.HasShards || profile.Voters is not { } voters)

@@ -7,9 +7,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>
-/// A sentinel's work in a sharded cluster: passes incoming messages to the slot agreement, the cluster's growth and the shard assignment, in dependency order.
-/// </summary>
+/// <summary>Coordinates a sentinel's work in a sharded cluster. It passes incoming messages, in dependency order, to the components that agree on the slot map, add and rebalance shards, and assign nodes to shards.</summary>
 internal sealed class SentinelShards
 {
     private readonly SentinelProfile _profile;

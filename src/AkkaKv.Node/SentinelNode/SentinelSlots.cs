@@ -30,7 +30,7 @@ internal sealed class SentinelSlots(
     private long _explainAt = clock.SentinelMs() + ExplainAfterMs;
     private long _acceptedVersion = agreement.AcceptedVersion;
 
-    /// <summary>The view that this sentinel sends to the nodes.</summary>
+    /// <summary>The view of the cluster, with each shard's slots and nodes, that this sentinel sends to the nodes.</summary>
     public ClusterView View { get; private set; } = ClusterView.Unknown;
 
     /// <summary>
@@ -134,7 +134,7 @@ internal sealed class SentinelSlots(
         }
     }
 
-    /// <summary>The update for a node whose view has this digest; null if it is up to date.</summary>
+    /// <summary>Returns the slot map update for a node whose view of the cluster has the given digest; null if that view is up to date.</summary>
     public ShardsUpdate? UpdateFor(long knows) => knows == View.Digest ? null : new ShardsUpdate(View.Map, View.Shards) { IsWhole = true };
 
     /// <summary>Whether there has never been a slot map.</summary>
@@ -158,7 +158,7 @@ internal sealed class SentinelSlots(
         var view = View.Only([.. View.Shards.Where(shard => shard.Name != masterName)]);
         Learn(view, new ShardsUpdate(view.Map, view.Shards) { IsWhole = true });
 
-        // The journal no longer has the master, and a restart must not bring it back.
+        // Schedule a write of the sentinel's state, from which the master was removed, so that a restart does not bring the master back.
         writer.Schedule();
     }
 

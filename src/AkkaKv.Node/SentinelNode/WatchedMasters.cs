@@ -44,10 +44,10 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     /// <summary>The latest announced address of one master; null if there is none.</summary>
     public AnnounceMaster? AnnouncementOf(string masterName) => _entries.GetValueOrDefault(masterName)?.Announcement;
 
-    /// <summary>Whether the journal records a master as removed.</summary>
+    /// <summary>Whether the sentinel's saved state records the given master as removed.</summary>
     public bool IsRemoved(string masterName) => journal.State.Removed.Contains(masterName);
 
-    /// <summary>Begins to watch a master that is declared, or in the journal already.</summary>
+    /// <summary>Begins to watch a master that is declared in the configuration or is already in the sentinel's saved state.</summary>
     public void WatchDeclared(MasterSettings settings)
     {
         var summary = new MasterSummary(settings.Name, "ok", settings.Address, 0, 1, 0, false);
@@ -55,7 +55,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         _namesByNode = null;
     }
 
-    /// <summary>Begins to watch a new master, and adds it to the journal.</summary>
+    /// <summary>Begins to watch a new master, and adds it to the sentinel's saved state.</summary>
     public void Watch(MasterSettings settings)
     {
         var defaults = profile.MasterDefaults;
@@ -76,7 +76,7 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         WatchDeclared(complete);
     }
 
-    /// <summary>Stops watching a master, and removes it from the journal.</summary>
+    /// <summary>Stops watching a master, and removes it from the sentinel's saved state.</summary>
     public void Unwatch(string masterName)
     {
         if (!_entries.Remove(masterName, out var entry))

@@ -9,9 +9,7 @@ public enum RewriteKind
     /// <summary>Commands executed during the rewrite go to an increment that is in the manifest.</summary>
     Continued,
 
-    /// <summary>
-    /// Commands executed during the rewrite go to a file that is in no manifest yet, because the existing files do not lead to the current data.
-    /// </summary>
+    /// <summary>Commands executed during the rewrite go to a file that is in no manifest yet, because loading the existing files would not reproduce the current data.</summary>
     Fresh,
 
     /// <summary>Commands executed during the rewrite are not logged, because <c>appendonly</c> is off.</summary>
@@ -74,7 +72,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    /// <summary>Deletes the history files, and the unfinished files that an earlier process left behind.</summary>
+    /// <summary>Deletes the obsolete append-only files (type "history" in the manifest), and the unfinished files that an earlier process left behind.</summary>
     public void RemoveObsoleteFiles()
     {
         lock (_gate)
@@ -324,7 +322,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The history files stay in the manifest and are removed later. They are never loaded.
+            // The obsolete files stay listed in the manifest and are removed from it later. They are never loaded.
         }
     }
 

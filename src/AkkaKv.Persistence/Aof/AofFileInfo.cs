@@ -16,7 +16,7 @@ public enum AofFileKind
 /// <summary>One line of the append-only file's manifest, which describes one file.</summary>
 /// <param name="Name">The file's name, without a path.</param>
 /// <param name="Sequence">The file's number, from 1. Increments are loaded in this order.</param>
-/// <param name="Kind">Whether the file is a base, an increment or history.</param>
+/// <param name="Kind">Whether the file is a base snapshot, an incremental file of commands, or an obsolete file that is to be deleted.</param>
 public sealed record AofFileInfo(string Name, long Sequence, AofFileKind Kind)
 {
     /// <summary>The letter for the file's kind in the manifest: b, i or h.</summary>

@@ -2,9 +2,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>
-/// Tells the two kinds of unreadable end of an increment apart: a killed process leaves a short file, and only a loss of power or damage leaves zeros.
-/// </summary>
+/// <summary>Finds out why the end of an incremental append-only file is unreadable. A killed process leaves a truncated file, whereas only a loss of power or damage leaves zeros.</summary>
 public static class AofTailCheck
 {
     /// <summary>

@@ -40,7 +40,7 @@ public static class DurableFiles
         }
     }
 
-    /// <summary>If a directory exists, syncs its name and the names in it. An earlier process may have ended between a rename and its fsync.</summary>
+    /// <summary>Fsyncs a directory, if it exists, and its entry in its parent directory. An earlier process may have ended between a rename and its fsync.</summary>
     public static void SyncFoundDirectory(IDisk disk, string path)
     {
         if (!disk.DirectoryExists(path))

@@ -8,7 +8,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// </summary>
 public static class Crc64
 {
-    /// <summary>0xad93d23594c935a9 with its bits reversed, because the register shifts right.</summary>
+    /// <summary>The CRC-64 Jones polynomial 0xad93d23594c935a9 with its bits reversed, because the CRC register shifts right.</summary>
     internal const ulong ReflectedPolynomial = 0x95ac9329ac4bc9b5;
 
     private const int Slices = 8;

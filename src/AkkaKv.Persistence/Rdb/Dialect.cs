@@ -16,10 +16,10 @@ public enum Dialect
     /// <summary>Redis 8.8: all core types and vector sets, but no function library written for Valkey.</summary>
     Redis88,
 
-    /// <summary>Redis 7.4 and older AkkaKv releases: they support expiring hash fields, but not the newer state of streams.</summary>
+    /// <summary>Redis 7.4 and older AkkaKv releases. They support expiring hash fields, but not the idempotent producers and XNACK state of streams.</summary>
     Redis74,
 
-    /// <summary>Neither expiring hash fields nor the newer state of streams: Redis 7.0 and 7.2, and Valkey before 9.</summary>
+    /// <summary>Redis 7.0 and 7.2, and Valkey before 9. They support neither expiring hash fields nor the idempotent producers and XNACK state of streams.</summary>
     Redis70,
 
     /// <summary>Valkey 9: like <see cref="Redis74"/>, but with its own format for hashes whose fields expire.</summary>
@@ -31,16 +31,16 @@ public enum Dialect
     /// <summary><see cref="Redis88"/> with the modules ReJSON and bf.</summary>
     Redis88WithModules,
 
-    /// <summary><see cref="Redis74"/> with ReJSON and bf.</summary>
+    /// <summary>A server with the features of <see cref="Redis74"/> and the modules ReJSON (JSON) and bf (probabilistic types).</summary>
     Redis74WithModules,
 
-    /// <summary><see cref="Redis70"/> with ReJSON and bf.</summary>
+    /// <summary>A server with the features of <see cref="Redis70"/> and the modules ReJSON (JSON) and bf (probabilistic types).</summary>
     Redis70WithModules,
 
     /// <summary><see cref="Redis74"/> with vector sets: Redis 8.0 to 8.6.</summary>
     Redis80,
 
-    /// <summary><see cref="Redis80"/> with ReJSON and bf.</summary>
+    /// <summary>A server with the features of <see cref="Redis80"/> and the modules ReJSON (JSON) and bf (probabilistic types).</summary>
     Redis80WithModules,
 
     /// <summary>AkkaKv releases that have the module types, but no search indexes yet.</summary>
@@ -72,7 +72,7 @@ public enum ValueFeature
     SearchIndex,
 }
 
-/// <summary>A key that not every server can hold.</summary>
+/// <summary>A key, function library or search index that some kinds of receiving server cannot store.</summary>
 /// <param name="Key">The key, the first line of a library, or the name of a search index.</param>
 /// <param name="Feature">The feature that not every server supports.</param>
 public sealed record IncompatibleKey(byte[] Key, ValueFeature Feature)

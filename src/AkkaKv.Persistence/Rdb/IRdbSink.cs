@@ -57,5 +57,5 @@ public class RdbRefusedException(string problem) : Exception(problem)
     public bool IsUnsupported { get; init; }
 }
 
-/// <summary>The bytes hold a type that this version does not know. The file's format version shows which server does.</summary>
+/// <summary>Thrown when RDB data hold a type that this release does not know. The file's format version indicates which server can read it.</summary>
 public sealed class RdbUnknownTypeException(string problem) : RdbRefusedException(problem);

@@ -59,7 +59,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     /// <summary>Bytes of the RDB consumed as complete records; where the next record starts.</summary>
     public long Position { get; private set; }
 
-    /// <summary>How many keys were read, those that were left out because they are empty included.</summary>
+    /// <summary>The number of keys read from the RDB, including those that were skipped because their collections are empty.</summary>
     public long KeyCount { get; private set; }
 
     /// <summary>How many keys were left out because their collections are empty, which Redis's old versions could write.</summary>
@@ -131,7 +131,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
 
     private int ReadRecords(ReadOnlySpan<byte> bytes)
     {
-        // The checksum runs over as much as possible at once, but must be complete where it is compared.
+        // The checksum is computed over as many bytes at once as possible, but must be up to date before it is compared with the one stored in the RDB.
         var consumed = 0;
         var summed = 0;
         while (!IsFinished)

@@ -32,13 +32,13 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     /// <summary>Whether Valkey wrote the values. It gives other meanings to the type numbers that Redis has added since the fork.</summary>
     public bool IsValkey { get; set; }
 
-    /// <summary>True while a value is begun and not complete: <see cref="TryContinue"/> is next.</summary>
+    /// <summary>Whether an RDB value has been only partly read, so that <see cref="TryContinue"/> must be called next.</summary>
     public bool IsInside { get; private set; }
 
     /// <summary>Keys that had a collection without elements. Old versions of Redis could write them; they are left out, as Redis does.</summary>
     public long EmptyCount { get; private set; }
 
-    /// <summary>Reads a value's first unit, which for most types is all of it.</summary>
+    /// <summary>Begins to read an RDB value. Most types are read whole; <see cref="TryContinue"/> reads the remaining elements or nodes of the others.</summary>
     /// <param name="type">The value's RDB type byte.</param>
     /// <param name="key">The name of the key whose value is read.</param>
     /// <param name="facts">The key's expiry and LRU or LFU data.</param>

@@ -6,7 +6,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Writes values into an RDB, each as its type saves it.</summary>
+/// <summary>Writes the values of keys into an RDB, each in the format of its data type.</summary>
 /// <param name="output">The RDB output that receives the values.</param>
 /// <param name="plainLength">
 /// The length limit that decides which list elements get a node of their own; see <see cref="EncodingLimits.ListPlainLength"/>.
@@ -20,7 +20,7 @@ internal sealed class ValueWriter(RdbOutput output, long plainLength = EncodingL
     /// <summary>The value type that <see cref="Write(Entry)"/> writes for an entry.</summary>
     public static byte TypeOf(Entry entry) => ValueTypes.Of(entry.Type).RdbTypeOf(entry);
 
-    /// <summary>The value type of the large value that begins with this part.</summary>
+    /// <summary>Returns the RDB value type of a large value that is written in several parts, given its first part.</summary>
     public static byte TypeOf(in SnapshotPart start) => ValueTypes.PartsOf(start.Key.Type).RdbTypeOfParts(start);
 
     /// <summary>Writes the value of an entry, which may come from a snapshot.</summary>

@@ -10,7 +10,7 @@ public static class FullSyncOverwriteRules
     /// <param name="master">The position of the master's snapshot. The epoch is 0 if the master leads no quorum.</param>
     public static string? Refusal(QuorumMemberHello? own, DataPosition master)
     {
-        // A leader has every acknowledged write of earlier epochs, and every write of its own epoch.
+        // A master that leads the quorum has every acknowledged write of earlier epochs, and every write of its own epoch.
         if (own is not { HasKeys: true, Position: { Epoch: > 0 } position } || master >= position)
         {
             return null;
@@ -45,7 +45,7 @@ public static class FullSyncOverwriteRules
             return !own.IsOn;
         }
 
-        // Two replication ids in one epoch: the shard may have been bootstrapped a second time.
+        // Two replication ids in one epoch may mean that the shard's quorum was initialised from scratch a second time.
         return masterEpoch <= own.Epoch && !isSameHistory;
     }
 }

@@ -17,7 +17,7 @@ internal sealed class MemberLiveness
     private readonly Dictionary<string, long> _heardAt = new(StringComparer.Ordinal);
     private long? _tickedAt;
 
-    /// <summary>For how long the master has been listening, in milliseconds.</summary>
+    /// <summary>For how many milliseconds the master has been monitoring whether the quorum members are reachable.</summary>
     public long ElapsedMs { get; private set; }
 
     public void Tick(long now)

@@ -24,10 +24,10 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>The error for a replica that asks to sync before this master has announced its epoch in the replication stream. The replica retries.</summary>
     public const string NotReadyError = "NOMASTERLINK Can't SYNC before this master knows that it has everything";
 
-    /// <summary>How long a bootstrapping master that has a majority waits for the other members.</summary>
+    /// <summary>How long a master that initialises the shard's quorum, and already has a majority, waits for the remaining members.</summary>
     private const long BootstrapWaitMs = 3_000;
 
-    /// <summary>How long a bootstrapping master waits for the sentinels to promote a node that has more data but was only about to become a member.</summary>
+    /// <summary>How long a master that initialises the shard's quorum waits for the sentinels to promote a node that has more data but is not a quorum member yet.</summary>
     private const long NewcomerWaitMs = 15_000;
 
     /// <summary>
@@ -86,11 +86,8 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>The minimum epoch to request if the master could lead but its epoch may have been used before; otherwise 0.</summary>
     public long EpochNeeded => !IsMarked && Epoch > 0 && Epoch < EpochMin && IsElected() ? EpochMin : 0;
 
-    /// <summary>Whether a new bootstrap of the shard keeps the previous members instead of using the declared ones.</summary>
-    /// <remarks>
-    /// When the sentinels declare the members, the declared list is only the target of the next membership change. The sentinels keep counting the current
-    /// members, and reserve nodes only for those.
-    /// </remarks>
+    /// <summary>Whether the previous quorum members are kept, instead of the configured ones, when the shard's quorum is initialised again.</summary>
+    /// <remarks>When the sentinels choose the quorum's members, their list is only the target of the next membership change. The sentinels keep counting the current members, and reserve nodes only for those.</remarks>
     public bool KeepsMembers { get; init; }
 
     /// <summary>The current members of the quorum.</summary>
@@ -114,7 +111,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return count;
     }
 
-    /// <summary>Whether the master bootstraps the shard, because there is no acknowledged write to preserve.</summary>
+    /// <summary>Whether this master initialises the shard's quorum from scratch, which it does when there is no acknowledged write to preserve.</summary>
     private bool IsBootstrapping => !_hasPast && !IsPastForgotten;
 
     private long NewestEpoch => Math.Max(standing.Epoch, _newestHeard);
@@ -232,9 +229,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return member.Position.Offset > own.Offset && !(HasKeys && own.Offset == 0);
     }
 
-    /// <summary>
-    /// Whether the replica may get the decided resynchronisation now. A master that may lack acknowledged writes never replaces a replica's data.
-    /// </summary>
+    /// <summary>Whether a replica may now get the partial or full resynchronisation that was chosen for it. A master that may lack acknowledged writes never replaces a replica's data.</summary>
     public bool Admits(ReplicaHandshake handshake, SyncDecision decision) => handshake.Member is null
         ? IsMarked
         : Epoch > 0 && handshake.HeardInEpoch == Epoch && (IsMarked || decision.IsContinue);
@@ -398,7 +393,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return -1;
     }
 
-    /// <summary>Whether the votes allow this master to lead.</summary>
+    /// <summary>Whether the replication positions that the quorum members have reported allow this master to lead the shard.</summary>
     private bool IsElected()
     {
         if (!IsBootstrapping && CountVotes(needsWhole: true) >= Majority)

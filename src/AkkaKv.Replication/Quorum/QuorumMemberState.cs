@@ -37,10 +37,7 @@ public sealed class QuorumMemberState(string name)
     /// <summary>The node's data position at a replication offset.</summary>
     public DataPosition At(long offset) => new(Epoch, Math.Min(offset, _offsetMax));
 
-    /// <summary>
-    /// Freezes the reported offset when the node becomes a master. Until it may announce its epoch, other bytes in its replication stream must not make it
-    /// appear to have more data.
-    /// </summary>
+    /// <summary>Freezes the replication offset that the node reports when it becomes a master. Bytes appended to its replication stream before it may announce its epoch must not make it appear to have more data.</summary>
     public void BecomeMaster(long offset) => _offsetMax = offset;
 
     /// <summary>
@@ -64,7 +61,7 @@ public sealed class QuorumMemberState(string name)
     /// <param name="isWhole">Whether the loaded data include every write that the node confirmed.</param>
     public void Restore(long epoch, IReadOnlyList<string> members, bool isWhole) => (Epoch, Members, IsWhole) = (epoch, members, isWhole);
 
-    /// <summary>Stores the token of a new link, and returns the state to report to the master.</summary>
+    /// <summary>Stores the random id of a new link to a master, and returns the quorum member state to report to that master.</summary>
     public QuorumMemberHello Introduce(string token, long offset)
     {
         Token = token;

@@ -126,7 +126,7 @@ internal sealed class Forwarder
 
     private void EndWait(Request blocked)
     {
-        // The request may not have reached its master yet, so the unblock is repeated.
+        // The blocking request may not have reached its master yet, so the command that unblocks it is sent again.
         if (_loop.NowMs >= _unblockAtMs)
         {
             _unblockAtMs = _loop.NowMs + RetryPauseMs;
@@ -367,7 +367,7 @@ internal sealed class Forwarder
 
     private bool MustFollowOtherShards(Request request, ClientShardRoute lane) => request.Command.Action switch
     {
-        // While slots move, an earlier write may be refused here and go to another shard.
+        // While slots move, this shard may refuse an earlier write, which is then sent to another shard.
         RouterAction.Publish => Lanes.InFlight > lane.InFlight || (_hasSentKeys && _loop.Shards.AreSlotsMoving),
         RouterAction.DefineScript or RouterAction.NameScript => Scripts.MustWait(request, lane),
         _ => false,
@@ -482,7 +482,7 @@ internal sealed class Forwarder
 
         _client.Replies.Fail(request, error);
 
-        // Later requests would run as another user, in another database, or outside their transaction.
+        // If the client continued after this failed request, its later requests would run as the wrong user, in the wrong database or outside their transaction.
         var isMulti = request is { Transaction: not null, TransactionOffset: 0 };
         if (isMulti || (request.Transaction is null && (request.Command.Action is RouterAction.Login or RouterAction.Reset or RouterAction.Watch
             || request.Command.Name is "select" or "client|tracking")))

@@ -30,7 +30,7 @@ internal static class ReplyMerge
 
         if (by == ReplyMergeMode.IndexInfo && replies.Find(IsUnknownIndex) is { } unknown && !replies.TrueForAll(IsError))
         {
-            // The error keeps its usual prefix, so a client that matches it creates the index, which adds it at the remaining shards.
+            // The error keeps its usual prefix, so that a client that recognises it sends FT.CREATE, which adds the search index at the shards that lack it.
             output.Write([.. unknown.Span[..^2], .. " at some shards only; repeat the command that created or dropped it through the router\r\n"u8]);
             return;
         }
@@ -106,7 +106,7 @@ internal static class ReplyMerge
     public static List<ReadOnlyMemory<byte>> Slices(ByteBuffer reply) =>
         Elements(reply.Span).ConvertAll(range => (ReadOnlyMemory<byte>)reply.Array.AsMemory(range));
 
-    /// <summary>An error's text without the sentence that nothing was executed.</summary>
+    /// <summary>Returns an error reply's text without the sentence in it that tells the client that nothing was executed.</summary>
     public static string ReasonOf(ReadOnlySpan<byte> error) => Encoding.UTF8.GetString(error[1..]).Split(ReasonEnds, StringSplitOptions.None)[0];
 
     private static bool IsError(ByteBuffer reply) => RouterErrors.IsError(reply.Span);
@@ -116,7 +116,7 @@ internal static class ReplyMerge
     /// <summary>Whether a shard says that it has executed nothing.</summary>
     private static bool IsRefusal(ByteBuffer reply) => IsError(reply) && !RouterErrors.HidesReply(reply.Span);
 
-    /// <summary>The error for a change that took effect at a shard, or may have. It quotes a refusal without the sentence that nothing was executed.</summary>
+    /// <summary>Builds the error for a request that changed data at some shard, or may have. It quotes a shard's error, but omits that error's sentence that nothing was executed.</summary>
     private static ReadOnlySpan<byte> PartlyExecuted(List<ByteBuffer> replies)
     {
         if (replies.Find(IsRefusal) is not { } refusal)

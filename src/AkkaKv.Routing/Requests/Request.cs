@@ -113,7 +113,7 @@ internal sealed class Request(bool isForGroups = false)
     }
 }
 
-/// <summary>The state of a <see cref="Request"/> that plain requests do not need.</summary>
+/// <summary>The rarely needed state of a <see cref="Request"/>, such as that of a request that blocks or is split over several shards.</summary>
 internal sealed class OptionalRequestState
 {
     /// <summary>Messages that must reach the client after the reply.</summary>

@@ -24,7 +24,7 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     /// <summary>The stream to the append-only file; null while there is none, or while replies do not depend on it.</summary>
     public AofStream? Stream { get; private set; }
 
-    /// <summary>The checkpoint holds, which also delay replies. Call <see cref="ReleaseReady"/> after one ends.</summary>
+    /// <summary>The periods in which CHECKPOINT MARK holds back replies for a backup. Call <see cref="ReleaseReady"/> after one of them ends.</summary>
     public CheckpointHolds Checkpoints { get; } = new();
 
     /// <summary>The quorum of the shard.</summary>
@@ -55,7 +55,7 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         ReleaseReady();
     }
 
-    /// <summary>Whether a client has written since the stream ended at this offset.</summary>
+    /// <summary>Whether a client has written since the append-only file's stream of commands ended at the given offset.</summary>
     public bool HasWrittenSince(long position) => Stream is { } stream && stream.EndOffset > position;
 
     /// <summary>Whether a connection's output must wait until its writes are durable. If so, the commit gate releases the output later.</summary>
@@ -170,7 +170,7 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
                     return;
                 }
 
-                // The writes behind these replies were executed, but are not in the file.
+                // The writes that the held replies acknowledge were executed, but are not in the append-only file.
                 held.Connection.FailHeld($"MISCONF The command was executed, but the AOF file does not have it yet: {error}");
             }
             else if (held.Elsewhere > elsewhere)

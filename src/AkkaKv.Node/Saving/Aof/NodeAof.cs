@@ -51,7 +51,7 @@ internal sealed class NodeAof
     /// <summary>The open stream to the append-only file, or null.</summary>
     public AofStream? Stream => _feed.Stream;
 
-    /// <summary>Whether the append-only files have all data, so that their stream may be relied on.</summary>
+    /// <summary>Whether the append-only files contain all of the node's data, so that appending a command to them makes it durable.</summary>
     public bool IsComplete => _state == AofState.On;
 
     /// <summary>Whether the files can be loaded: they are complete and in use, or BGREWRITEAOF wrote them while <c>appendonly</c> is off.</summary>
@@ -108,7 +108,7 @@ internal sealed class NodeAof
         effects.On(Setting.AofRewriteMinSize, size => _schedule.MinSize = size);
     }
 
-    /// <summary>A full resynchronisation has replaced the data. The files belong to another history until they are rewritten.</summary>
+    /// <summary>Called after a full resynchronisation has replaced the data. The append-only files hold the previous replication history until they are rewritten.</summary>
     public void DataReplaced()
     {
         if (_state == AofState.Off)

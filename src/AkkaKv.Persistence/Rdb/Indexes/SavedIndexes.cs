@@ -19,7 +19,7 @@ public sealed class SavedIndexes
     /// <summary>The requests that make the indexes and their aliases, each index before its aliases.</summary>
     public List<byte[][]> Requests { get; } = [];
 
-    /// <summary>Whether Redis saved the indexes. It supports options that are refused here.</summary>
+    /// <summary>Whether the search indexes were saved by Redis, which supports index options that AkkaKv refuses.</summary>
     public bool AreForeign { get; private set; }
 
     /// <summary>One message for each part of a search module's data that was left out.</summary>

@@ -3,9 +3,7 @@ using AkkaKv.Keyspace.Values;
 
 namespace AkkaKv.Persistence.Rdb.Packed;
 
-/// <summary>
-/// Scores of sorted sets where the format has them as text, as C's strtod reads it: a decimal number, with or without exponent, or an infinity.
-/// </summary>
+/// <summary>Parses the sorted set scores that an RDB stores as text. It accepts a decimal number, with or without an exponent, or an infinity, as C's strtod reads them.</summary>
 internal static class ScoreText
 {
     /// <summary>Parses the whole text as a sorted set's score. Returns false for anything else, including "nan".</summary>
