@@ -29,7 +29,7 @@ public sealed class RouterLoop
     /// <param name="host">The loop's network and timers.</param>
     /// <param name="common">The state shared with the router's other loops.</param>
     /// <param name="clock">The clock for the router loop's timeouts.</param>
-    /// <param name="hasShards">Whether keys belong to slots. If not, there is one master.</param>
+    /// <param name="hasShards">Whether the cluster is sharded by hash slots. If not, it has a single master.</param>
     public RouterLoop(IRouterHost host, RouterSharedState common, IClock clock, bool hasShards)
     {
         (Host, Common, _clock) = (host, common, clock);
@@ -107,7 +107,7 @@ public sealed class RouterLoop
         WakeAll();
     }
 
-    /// <summary>A master has announced a handover.</summary>
+    /// <summary>Records that a master has announced that it will hand over its role to a replica.</summary>
     public void MasterLeaves(string shardName)
     {
         Shards.Find(shardName)?.ExpectHandover();
@@ -195,10 +195,10 @@ public sealed class RouterLoop
         Array.ForEach(due, client => client.Abort());
     }
 
-    /// <summary>Summarises the masters' last reports, and requests new ones where they are stale.</summary>
+    /// <summary>Summarises the health that the shards' masters last reported, and requests new reports where the last ones are stale.</summary>
     public MasterHealthSummary SurveyMasters() => MasterHealthSummary.Of([.. Shards.All.Where(shard => shard.HasSlots)]);
 
-    /// <summary>Adds this loop's figures to <paramref name="sum"/>.</summary>
+    /// <summary>Adds this router event loop's statistics to <paramref name="sum"/>.</summary>
     public void AddStatisticsTo(RouterStatistics sum)
     {
         Statistics.AddCountersTo(sum);
@@ -214,7 +214,7 @@ public sealed class RouterLoop
 
     internal void Schedule(MasterConnection connection) => _dueConnections.Add(connection);
 
-    /// <summary>Rechecks the client at the next tick.</summary>
+    /// <summary>Schedules a waiting client to be processed again at the router loop's next timer tick.</summary>
     internal void ReviewAtTick(RoutedClient client)
     {
         if (_waiting.Add(client))

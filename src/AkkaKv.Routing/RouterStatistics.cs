@@ -42,7 +42,7 @@ public enum RouterErrorKind
 /// <summary>A router's counters since its start, and its gauges.</summary>
 public sealed class RouterStatistics
 {
-    /// <summary>The number of latency buckets that have a bound.</summary>
+    /// <summary>The number of latency histogram buckets, not counting the last one, which has no upper bound.</summary>
     public const int BoundedBuckets = 19;
 
     private const int FirstBoundShift = 15;

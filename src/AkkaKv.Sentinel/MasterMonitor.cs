@@ -423,7 +423,7 @@ public sealed class MasterMonitor
             WatchedReplica when isFailingOver => timings.UrgentInfoPeriodMs,
             WatchedReplica { CameBack: true } => timings.UrgentInfoPeriodMs,
             WatchedReplica { MasterLinkUp: false } => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
-            // Replicas of a master in the cluster announce themselves.
+            // Poll INFO often to discover the replicas of a master that does not push its status. The replicas of a master that does push it announce themselves.
             WatchedMaster { PushesStatus: false } when State.Replicas.Count == 0 => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
             // Only INFO shows whether a master that is silent on the cluster port still has its lease.
             WatchedMaster { PushesStatus: false, Quorum: not null } => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
@@ -507,7 +507,7 @@ public sealed class MasterMonitor
     {
         var promoted = State.NewMaster?.Address;
         Failover.Abandon("reset");
-        // The promoted replica's epoch is already in force, here and at the peers, so complete the switch.
+        // If a replica was already promoted, this sentinel and its peers have adopted the new configuration epoch, so complete the switch to the new master.
         if (promoted is { } address)
         {
             _configuration.SwitchTo(address);

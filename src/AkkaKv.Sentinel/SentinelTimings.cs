@@ -18,7 +18,7 @@ public sealed record SentinelTimings
     /// <summary>Longest time between two PINGs; a short down-after-milliseconds shortens it to a fifth of that.</summary>
     public long PingPeriodMs { get; init; } = 1_000;
 
-    /// <summary>How often an opinion "the master is down" is repeated to the peers; it expires after five times this.</summary>
+    /// <summary>How often a sentinel repeats to its peers that it sees the master down. Such a report expires after five of these intervals.</summary>
     public long AskPeriodMs { get; init; } = 1_000;
 
     /// <summary>Longest time between two hellos to a peer when nothing changes; a short down-after-milliseconds shortens it to a quarter of that.</summary>

@@ -37,7 +37,7 @@ internal sealed class RequestPool
         return request;
     }
 
-    /// <summary>A copy of a request, with its command and, in a cluster with slots, its slot.</summary>
+    /// <summary>Copies a client's request into a pooled object, and looks up its command and, in a sharded cluster, its hash slot.</summary>
     public Request Take(in Arguments arguments, bool hasSlots)
     {
         var request = TakeEmpty();

@@ -21,7 +21,7 @@ internal sealed class RoutedCommand
         MayWrite = Rule.Changes || row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript)
             || (row.Has(CommandFlags.Admin) && !reportsOnly);
 
-        // MIGRATE waits for another server, and a long script must not hold up the BUSY errors for other clients, so neither shares a connection.
+        // MIGRATE and scripts never use a connection that clients share. MIGRATE waits for another server, and a long script would delay the BUSY errors that other clients should get.
         IsPlain = Rule.To is RoutingTarget.Keys or RoutingTarget.SplitKeys
             ? !MayBlock && !row.Has(CommandFlags.RunsScript | CommandFlags.Admin) && Name != "migrate"
             : Name is "ping" or "echo" or "time" or "publish";
@@ -72,7 +72,7 @@ internal sealed class RoutedCommand
 
     public static RoutedCommand Of(in Arguments request)
     {
-        // A refused EXEC still ends its transaction.
+        // EXEC is recognized even with the wrong number of arguments, because a refused EXEC still ends its transaction.
         var row = CommandTable.Default.FindForCall(request);
         return row is not null && (row.AcceptsCount(request.Count) || Ascii.EqualsIgnoreCase(request[0], "exec"u8)) ? ById[row.Id] : Unknown;
     }

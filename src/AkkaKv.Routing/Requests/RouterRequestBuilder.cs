@@ -12,7 +12,7 @@ internal static class RouterRequestBuilder
     /// <summary>Builds a CLIENT ROUTED request with the given subcommand and arguments.</summary>
     public static OwnedArguments Routed(params IEnumerable<string> words) => Of(["CLIENT", "ROUTED", .. words]);
 
-    /// <summary>A CLIENT ROUTED subcommand that wraps another request.</summary>
+    /// <summary>Builds a CLIENT ROUTED request that carries another request in its arguments.</summary>
     public static OwnedArguments Routed(string verb, in Arguments request) => new([.. Routed(verb).View.ToList(), .. request.ToList()]);
 
     /// <summary>Logs a connection in as a user that another master authenticated <paramref name="ageMs"/> ago.</summary>

@@ -63,7 +63,7 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
         }
         else if (IsComplete)
         {
-            // If the first reply was lost, the other shards' replies show whether the change was new. A single shard cannot show that, so answer OK.
+            // If the first shard's reply was lost, the other shards' replies show whether the index change was new. With only one shard that cannot be known, so answer OK.
             Client.Replies.Answer(Request, _success ?? (_isInDoubt && _done.Count == 1 ? "+OK\r\n"u8 : _repetition));
         }
         else if (!ListOwners().TrueForAll(_done.Contains))
@@ -121,7 +121,7 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
             return RouterErrors.IsError(reply.Span) ? reply.Span.ToArray() : SearchErrors.NotUnderstood.Reply;
         }
 
-        // The definitions of a shard without slots do not count.
+        // Ignore the search index definitions of a shard that owns no hash slots.
         if (slots.Count == 0)
         {
             return null;

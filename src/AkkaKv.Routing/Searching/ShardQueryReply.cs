@@ -8,7 +8,7 @@ namespace AkkaKv.Routing.Searching;
 
 /// <summary>A master's reply to a stage of a query; see <see cref="ShardQueryProtocol"/>.</summary>
 /// <param name="Fingerprint">Identifies the index definition; empty if the master does not have the index.</param>
-/// <param name="NextStage">The stage that takes <paramref name="Payload"/>.</param>
+/// <param name="NextStage">The name of the distributed query's next stage, which takes <paramref name="Payload"/> as its input.</param>
 /// <param name="Slots">The slots that were searched.</param>
 /// <param name="Payload">The query stage's result or an error, in RESP. It is valid until the shard's request is released.</param>
 internal sealed record ShardQueryReply(string Fingerprint, string NextStage, List<SlotRange> Slots, ReadOnlyMemory<byte> Payload)

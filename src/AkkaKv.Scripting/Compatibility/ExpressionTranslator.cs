@@ -44,9 +44,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
 
     public void Expression() => Subexpression(0);
 
-    /// <summary>
-    /// Reads an expression whose operators bind more strongly than <paramref name="limit"/>; 5.1's precedences. Operands of a chain of <c>..</c> are wrapped.
-    /// </summary>
+    /// <summary>Parses an expression whose operators bind more tightly than <paramref name="limit"/>, by Lua 5.1's precedences. Each operand of <c>..</c> is wrapped in a call that formats numbers as Lua 5.1 does.</summary>
     public ExpressionFacts Subexpression(int limit)
     {
         tokens.EnterLevel();
@@ -343,7 +341,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
         /// <summary>Whether the expression is a call.</summary>
         public bool IsCall { get; init; }
 
-        /// <summary>Whether the expression is a chain of <c>..</c>, whose operands are already wrapped.</summary>
+        /// <summary>Whether the expression is a concatenation (<c>..</c>) whose operands are already wrapped in the call that formats numbers as Lua 5.1 does.</summary>
         public bool IsConcatenation { get; init; }
 
         /// <summary>The local variable that the expression starts with.</summary>

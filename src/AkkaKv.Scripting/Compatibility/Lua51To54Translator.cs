@@ -17,7 +17,7 @@ internal sealed class Lua51To54Translator
     /// <summary>The name of <c>select</c> in translated code.</summary>
     private const string Select = "__select";
 
-    /// <summary>The name, in translated code, of the function that prepares a loop's step.</summary>
+    /// <summary>The name by which translated Lua code calls the helper function that adapts a numeric for loop's step to Lua 5.4.</summary>
     private const string Step = "__step";
 
     /// <summary>Functions that loop over their input or compile code, and so may run for a long time.</summary>

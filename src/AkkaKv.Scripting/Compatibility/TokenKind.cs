@@ -1,6 +1,6 @@
 namespace AkkaKv.Scripting.Compatibility;
 
-/// <summary>The kinds of tokens of Lua 5.1. A single character stands for itself.</summary>
+/// <summary>The kinds of Lua 5.1 tokens. The kind of a single-character token is that character's code.</summary>
 internal enum TokenKind
 {
     /// <summary>The token that marks the end of the Lua source.</summary>

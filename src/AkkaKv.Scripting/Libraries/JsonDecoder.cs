@@ -4,7 +4,7 @@ using static AkkaKv.Scripting.Native.LuaNative;
 
 namespace AkkaKv.Scripting.Libraries;
 
-/// <summary>cjson.decode: pushes the value of a JSON text, with lua-cjson 2.1's tolerance and messages.</summary>
+/// <summary>Implements cjson.decode: parses a JSON text and pushes its value onto the Lua stack. It accepts the same input, and gives the same error messages, as lua-cjson 2.1.</summary>
 internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<byte> text, ByteBuilder scratch)
 {
     /// <summary>The NaN that C parses from "nan". .NET's NaN has the sign bit set, which scripts can see.</summary>

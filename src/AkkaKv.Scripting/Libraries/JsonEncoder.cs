@@ -5,7 +5,7 @@ using static AkkaKv.Scripting.Native.LuaNative;
 
 namespace AkkaKv.Scripting.Libraries;
 
-/// <summary>cjson.encode: lua-cjson 2.1's form, which escapes '/' and DEL and writes 14 digits.</summary>
+/// <summary>Implements cjson.encode. Like lua-cjson 2.1, it escapes '/' and the DEL character, and writes numbers with 14 digits.</summary>
 internal readonly struct JsonEncoder(nint state, JsonSettings settings, ByteBuilder output)
 {
     /// <summary>Encodes the value on top of the Lua stack as JSON, without popping it.</summary>

@@ -192,7 +192,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
         }
     }
 
-    /// <summary>The first free block of each size; each holds the address of the next.</summary>
+    /// <summary>The heads of the free lists, one for each block size. Each free block holds the address of the next free block.</summary>
     [InlineArray((LargestSmall / Step) + 1)]
     private struct FreeBlocks
     {

@@ -201,7 +201,7 @@ internal static unsafe partial class LuaNative
     [SuppressGCTransition]
     public static partial void SetReservedIndex(nint state, int table, long index);
 
-    /// <summary>As <see cref="RawSet"/>, where the table has that key already or was made with room for it.</summary>
+    /// <summary>Sets a table entry like <see cref="RawSet"/>. Use it only if the table already has the key or was created with room for it, so that Lua allocates nothing.</summary>
     [LibraryImport(Library, EntryPoint = "lua_rawset")]
     [SuppressGCTransition]
     public static partial void SetReserved(nint state, int table);

@@ -21,7 +21,7 @@ internal static class ChunkName
             return text.Length - 1 <= ShownMax - 8 ? text[1..] : "..." + text[^(ShownMax - 8)..];
         }
 
-        // As C sees it, the text ends with the first zero.
+        // Lua treats the chunk name as a C string, so the name ends at its first zero byte.
         int zero = text.IndexOf('\0');
         text = zero < 0 ? text : text[..zero];
         int length = text.AsSpan().IndexOfAny('\r', '\n');

@@ -190,7 +190,7 @@ internal static unsafe class HostFunctions
                     request.Add(BytesOfString(state, i));
                     break;
                 case LuaType.Number:
-                    // Redis writes all 17 digits, not the 14 of Lua.
+                    // Redis formats a number argument of a command with 17 significant digits, whereas Lua would use 14.
                     double number = ToNumber(state, i);
                     request.Add(digits[..(runtime.Host.ShortestDoubles ? ShortestDouble.FormatArgument(number, digits) : FormatNumber(number, digits))]);
                     break;

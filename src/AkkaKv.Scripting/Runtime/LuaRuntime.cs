@@ -65,7 +65,7 @@ public sealed class LuaRuntime : IDisposable
     /// <summary>The memory used by the Lua state, in bytes.</summary>
     public long UsedMemory => _allocator.UsedBytes;
 
-    /// <summary>The registrations of the library that was loaded last.</summary>
+    /// <summary>The functions that the most recently loaded Lua library has registered with redis.register_function.</summary>
     internal FunctionRegistrations Registrations { get; } = new();
 
     internal LuaAllocator Allocator => _allocator;
@@ -184,10 +184,10 @@ public sealed class LuaRuntime : IDisposable
     /// <summary>Discards the result that the last script left on the Lua stack.</summary>
     public void DropValue() => SetTop(_state, 0);
 
-    /// <summary>Frees what no script can reach any more.</summary>
+    /// <summary>Runs Lua's garbage collector, which frees the objects that no script can reach any more.</summary>
     public void CollectGarbage() => Collect(_state, CollectorFull, 0, 0, 0);
 
-    /// <summary>The runtime to which <paramref name="state"/> belongs, a coroutine's as well.</summary>
+    /// <summary>Returns the runtime that owns the Lua state <paramref name="state"/>, which may be a coroutine's state.</summary>
     internal static LuaRuntime Of(nint state) => (LuaRuntime)GCHandle.FromIntPtr(ExtraSpace(state)).Target!;
 
     /// <summary>Compiles a chunk and pushes the function, or returns why it cannot.</summary>
@@ -251,7 +251,7 @@ public sealed class LuaRuntime : IDisposable
         KillReason = null;
         Failure = null;
 
-        // An empty stack has room for 20 values.
+        // No check for stack space is needed, because an empty Lua stack has room for 20 values.
         RawGetIndex(_state, RegistryIndex, _handler);
         RawGetIndex(_state, RegistryIndex, reference);
     }

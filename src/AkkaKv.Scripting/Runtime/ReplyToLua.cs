@@ -197,7 +197,7 @@ internal ref struct ReplyToLua(nint state, ReadOnlySpan<byte> reply)
         return true;
     }
 
-    /// <summary>As <c>t[key] = value</c>; nil cannot be a key, and such an entry is dropped.</summary>
+    /// <summary>Stores an entry in a Lua table, like <c>t[key] = value</c>. An entry whose key is nil is dropped, because Lua does not allow such a key.</summary>
     private void SetUnlessNil()
     {
         if (Type(state, -2) == LuaType.Nil)

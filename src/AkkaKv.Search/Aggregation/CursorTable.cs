@@ -46,7 +46,7 @@ public sealed class CursorTable(ulong randomSeed)
     /// </summary>
     /// <param name="arguments">The arguments of FT.CURSOR READ. The returned steps keep no reference to them.</param>
     /// <param name="indexName">The name of the request's index, not an alias.</param>
-    /// <param name="user">The client's user. Only the one that has opened a cursor finds it.</param>
+    /// <param name="user">The client's user name. A cursor can be accessed only by the user who opened it.</param>
     /// <param name="reply">The writer that receives the batch of rows.</param>
     /// <exception cref="SearchException">The request is invalid. If the cursor does not exist, the returned steps throw instead.</exception>
     public IEnumerable<WorkStep> Read(in Arguments arguments, string indexName, string user, ReplyWriter reply)

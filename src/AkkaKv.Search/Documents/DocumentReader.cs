@@ -8,9 +8,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Documents;
 
-/// <summary>
-/// Copies values out of keys, as RETURN and LOAD give them. A key stays open only until the database changes, so it must be opened again after a yield.
-/// </summary>
+/// <summary>Copies field values out of hashes and JSON documents, in the form that RETURN and LOAD return. An opened key is valid only until the database changes, so it must be opened again after the query yields.</summary>
 /// <param name="database">The database that holds the indexed keys.</param>
 /// <param name="definition">The definition of the queried index.</param>
 /// <param name="nowMs">The query's time in Unix milliseconds; expired keys and hash fields are left out.</param>
@@ -173,7 +171,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
         _ => FieldValue.Of(Print(value, null, asArray: false)),
     };
 
-    /// <summary>The text of <paramref name="first"/>, or of an array of it and the other <paramref name="matches"/>.</summary>
+    /// <summary>Serializes <paramref name="first"/> as JSON, either alone or in an array with the JSON path's other <paramref name="matches"/>.</summary>
     private byte[] Print(JsonValue first, JsonMatches? matches, bool asArray)
     {
         JsonWriter writer = _threadWriter ??= new JsonWriter();
@@ -196,7 +194,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
                 writer.Write(first);
             }
 
-            // Printing takes about eight times as long as copying.
+            // Serializing JSON counts as more work than copying the same bytes, because it takes about eight times as long.
             meter?.AddBytes(8L * writer.Written.Length);
             return writer.IsTooLong ? throw TooLarge() : Copy(writer.Written);
         }

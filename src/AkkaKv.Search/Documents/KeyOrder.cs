@@ -1,9 +1,6 @@
 namespace AkkaKv.Search.Documents;
 
-/// <summary>
-/// The order that breaks all ties. It depends on the keys alone, so masters, replicas and shards agree on it and pages are stable. Shorter keys come first,
-/// so that numbered keys are in the order of their numbers.
-/// </summary>
+/// <summary>Orders search results that tie in every other respect by their keys, so that masters, replicas and shards agree and paging is stable. Shorter keys come first, so that numbered keys are in numeric order.</summary>
 internal static class KeyOrder
 {
     public static int Compare(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>

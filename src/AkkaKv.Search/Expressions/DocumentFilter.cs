@@ -59,7 +59,7 @@ internal sealed class DocumentFilter
 
         bool accepts = _expression.Evaluate(_evaluation).IsTrue && _evaluation.Failure is null;
 
-        // An idle index keeps no copy of a large value.
+        // Release the document's values after evaluating the filter, so that an idle index does not keep a copy of a large value.
         Array.Clear(_row);
         _evaluation.Texts.Reset();
         _paths?.Trim();

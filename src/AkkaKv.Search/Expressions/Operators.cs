@@ -31,7 +31,7 @@ internal static class Operators
 
         return sign switch
         {
-            // The right operand decides, because the chain would have short-circuited if the left one did.
+            // For a logical AND or OR the result is the right operand's truth value: if the left operand had decided it, evaluation would have short-circuited.
             Operator.Or or Operator.And => Value.Of(right.IsTrue),
             Operator.Equal => Value.Of(Compare(left, right) == 0),
             Operator.NotEqual => Value.Of(Compare(left, right) != 0),

@@ -17,7 +17,7 @@ internal sealed class RowEvaluation
     /// <summary>The current row's property values, by column.</summary>
     public Value[] Row { get; private set; } = [];
 
-    /// <summary>Holds the texts that are built for the row.</summary>
+    /// <summary>The buffer for the strings that expressions build while they are evaluated for the current row.</summary>
     public ValueWriter Texts { get; } = new();
 
     /// <summary>The first error of the row, or null.</summary>
@@ -39,7 +39,7 @@ internal sealed class RowEvaluation
         return Value.Null;
     }
 
-    /// <summary>Counts work before it is done. False if the row has failed, now or earlier.</summary>
+    /// <summary>Charges work to the current row's limit before the work is done. Returns false if evaluating the row has failed, now or earlier.</summary>
     public bool TrySpend(long bytes)
     {
         WorkBytes += bytes;

@@ -31,7 +31,7 @@ internal ref struct TimeParser
             : Value.Null;
     }
 
-    // Without a day, C counts from day 0: the last of the month before.
+    // If the text gives no day of the month, C's strptime leaves it at 0, which means the last day of the previous month.
     private readonly long ToSeconds()
     {
         int hour = _hasTwelveHours ? (_hour % 12) + (12 * _halfOfDay) : _hour;
@@ -136,7 +136,7 @@ internal ref struct TimeParser
         return number;
     }
 
-    /// <summary>Reads a name, or its first three letters.</summary>
+    /// <summary>Parses a month or weekday name, either in full or abbreviated to three letters.</summary>
     private bool TryReadName(string[] names, out int position)
     {
         for (position = 0; position < names.Length; position++)

@@ -53,7 +53,7 @@ internal readonly struct Value
 
     public static Value OfText(byte[] array, int start, int length) => new(ValueKind.Text, 0, array, start, length);
 
-    /// <summary>The order of SORTBY. It is total, which the comparison operators are not: kinds do not mix, and NaN is the lowest number.</summary>
+    /// <summary>Compares two values for SORTBY. Unlike the comparison operators, this is a total order: values of different kinds are ordered by kind, and NaN is the lowest number.</summary>
     public static int Compare(in Value left, in Value right)
     {
         if (left.Kind != right.Kind)
@@ -69,7 +69,7 @@ internal readonly struct Value
         };
     }
 
-    /// <summary>The list of the <paramref name="count"/> values that are encoded in this text.</summary>
+    /// <summary>Reinterprets this value's bytes as a list of <paramref name="count"/> encoded values.</summary>
     public Value AsList(int count) => new(ValueKind.List, count, _array, _start, Length);
 
     /// <summary>Returns a substring of a text value without copying.</summary>

@@ -23,7 +23,7 @@ internal sealed class ValueWriter
     {
         if (length > _array.Length - _end)
         {
-            // Finished pieces stay in the old array, to which their values refer.
+            // When the buffer grows, completed strings are not copied: they stay in the old array, which the values returned earlier still refer to.
             byte[] larger = GC.AllocateUninitializedArray<byte>(Math.Max(Math.Max(CapacityMin, 2 * _end), Pending.Length + length));
             Pending.CopyTo(larger);
             (_array, _start, _end) = (larger, 0, _end - _start);

@@ -8,7 +8,7 @@ internal sealed class DocumentSet
     private const int FewMax = 1024;
     private const int PageShift = 12;
 
-    // The ids while the set is small; null once they have moved into pages.
+    // The document ids while the set is small; null once the set has switched to a bitmap.
     private HashSet<int>? _few = [];
     private ulong[]?[] _pages = [];
 

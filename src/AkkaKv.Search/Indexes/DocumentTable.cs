@@ -49,7 +49,7 @@ public sealed unsafe class DocumentTable
     /// <summary>A document's version, which changes whenever its key is refreshed or removed, even if no indexed value changed.</summary>
     public uint VersionOf(int document) => _rows.Ids[document] == null ? 0 : _rows[document].Version;
 
-    /// <summary>Whether the document is there, has not expired, and is in a slot of the query.</summary>
+    /// <summary>Whether a document is still indexed, has not expired, and is in one of the hash slots that the query searches.</summary>
     public bool IsVisible(int document, QueryScope scope) => VisibleRecordOf(document, scope).Exists;
 
     /// <summary>The first value of any NUMERIC field. False if the document has none, or the hash field has expired.</summary>
@@ -149,7 +149,7 @@ public sealed unsafe class DocumentTable
         }
     }
 
-    /// <summary>Frees up to <paramref name="countMax"/> retired ids that no query can know any more. False if there were none.</summary>
+    /// <summary>Frees up to <paramref name="countMax"/> ids of removed documents that no running query can still refer to. Returns false if there were none.</summary>
     internal bool FreeRetired(int countMax)
     {
         if (_closedBatch == None)
@@ -211,7 +211,7 @@ public sealed unsafe class DocumentTable
         /// <summary>The document id is in a batch that waits to be freed. Its key may have been indexed again since.</summary>
         Waiting,
 
-        /// <summary>The document id is in a batch that waits to be freed, but was removed again, so later queries may also know the id.</summary>
+        /// <summary>The id of a removed document already waits to be freed, but its key was indexed and removed again since, so queries that began later may also refer to the id.</summary>
         Repeated,
     }
 

@@ -10,7 +10,7 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
 {
     private const int MissingLength = -1;
 
-    // A field has an expiry, numbers and a sort text at most.
+    // Each schema field stores at most three items: its expiry time, its numeric values and the text by which it is sorted.
     private readonly FieldDataEndOffset[] _parts = new FieldDataEndOffset[definition.Fields.Count * 3];
     private readonly int[] _vectorStarts = new int[definition.Fields.Count];
     private readonly ScratchBuffer _data = new();
@@ -29,7 +29,7 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
     /// <summary>The texts from which terms are made; <see cref="TakeText"/> reads them.</summary>
     public ReadOnlySpan<byte> Texts => new(_texts.Start, _texts.Length);
 
-    /// <summary>Reads and consumes the first entry of <paramref name="texts"/>. Returns false if the entry only marks its field as possibly missing.</summary>
+    /// <summary>Reads and consumes the first entry of <paramref name="texts"/>. Returns false if the entry holds no text, but only records that its field is missing or may expire.</summary>
     public static bool TakeText(scoped ref ReadOnlySpan<byte> texts, out int field, out ReadOnlySpan<byte> text)
     {
         TextValueHeader head = MemoryMarshal.Read<TextValueHeader>(texts);

@@ -30,7 +30,7 @@ internal static class GeoCellCovering
         double share = Math.Max(halfWidth / GeoCell.LongitudeMax, halfHeight / GeoCell.LatitudeMax);
         int step = (int)Math.Clamp(Math.Floor(Math.Log2(CellsAcross / share)), 1, GeoCell.MaxStep);
 
-        // Points half a cell apart hit every cell of the box.
+        // Sample the bounding box at points half a geohash cell apart, so that no cell in the box is missed.
         double east = GeoCell.LongitudeMax / (1 << step), north = GeoCell.LatitudeMax / (1 << step);
         List<GeoCell> cells = [];
         for (double x = -halfWidth; x < halfWidth + east; x += east)

@@ -2,7 +2,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>The text fields of a schema by their bit numbers, as occurrences and queries name them.</summary>
+/// <summary>Looks up a schema's TEXT fields by bit number, which is how the index and queries identify a TEXT field in their field masks.</summary>
 internal sealed class TextFields
 {
     // Caps the weight with which one word is counted, so that sums of frequencies cannot overflow.
@@ -15,7 +15,7 @@ internal sealed class TextFields
     {
         _fields = [.. definition.Fields.OfType<TextField>()];
 
-        // Redis counts a word a whole number of times, and at least once.
+        // As in Redis, a word is counted as many times as its field's weight, rounded down to a whole number, and at least once.
         _countsPerWord = [.. _fields.Select(field => (int)Math.Clamp(field.Weight, 1, CountPerWordMax))];
         BitOf = new int[definition.Fields.Count];
         for (int bit = 0; bit < _fields.Length; bit++)

@@ -18,7 +18,7 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
 
     private const int BatchLengthMax = 128;
 
-    // The cost of one tree descent, in step units.
+    // The cost of one B+tree lookup, in the work units that decide when a query yields.
     private const int SeekUnits = 16;
 
     public static CandidateSource Nothing { get; } = new(0, []);
@@ -54,7 +54,7 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
 
     private static IEnumerable<int> ReadAll(DocumentTable documents)
     {
-        // Later ids belong to new documents. Without an end, a query could chase a writer for ever.
+        // Stop at the highest document id that exists now. Higher ids belong to new documents, and a query that followed them might never end while a client keeps writing.
         int end = documents.IdEnd;
         for (int document = documents.Next(0); document >= 0 && document < end; document = documents.Next(document + 1))
         {

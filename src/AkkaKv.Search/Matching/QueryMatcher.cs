@@ -201,7 +201,7 @@ public sealed class QueryMatcher : IDisposable
         }
     }
 
-    /// <summary>If a hit no longer matches when it is reached, another search finds a replacement.</summary>
+    /// <summary>If a document that the KNN search found no longer matches when its turn comes, the search is repeated to find a replacement.</summary>
     private IEnumerable<WorkStep> RunNearest(NearestClause clause, CandidateSource candidates, Func<Match, bool> accept)
     {
         var delivered = new DocumentSet();

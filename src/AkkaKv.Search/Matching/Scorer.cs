@@ -24,6 +24,6 @@ public enum Scorer
     /// <summary>DISMAX: the sum of frequencies, in which alternatives count with their maximum.</summary>
     DisMax,
 
-    /// <summary>DOCSCORE: the document's own factor.</summary>
+    /// <summary>The DOCSCORE scorer, which returns the score assigned to the document by the index's SCORE or SCORE_FIELD option.</summary>
     DocScore,
 }

@@ -30,7 +30,7 @@ internal sealed class TermExpansion
 
     public bool Selects(ReadOnlySpan<byte> name) => name.StartsWith(_prefix) && TermMatcher.Matches(_pattern, name[TermName.HeadLength..]);
 
-    /// <summary>The cost of <see cref="Selects"/>, in step units.</summary>
+    /// <summary>The cost of matching a term against the pattern with <see cref="Selects"/>, in the work units that decide when a query yields.</summary>
     public int UnitsOf(ReadOnlySpan<byte> name) => _pattern.Kind switch
     {
         PatternKind.Fuzzy => 2 + (Math.Min(name.Length, _pattern.Text.Length) / 2),

@@ -88,7 +88,7 @@ internal static class FieldClauses
         return field is { IsNotIndexed: false } ? new CircleNode(field, first.Value, second.Value, radiusMeters) : new MatchNothingNode();
     }
 
-    /// <summary>Checks a circle, and converts its radius.</summary>
+    /// <summary>Validates the center and radius of a geographic query, and converts the radius from the query's unit.</summary>
     public static double RadiusMeters(double longitude, double latitude, double radius, ReadOnlySpan<byte> unit)
     {
         double meters = SearchErrors.Show(unit).ToUpperInvariant() switch

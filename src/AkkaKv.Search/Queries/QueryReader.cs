@@ -98,7 +98,7 @@ internal sealed class QueryReader
         : throw new SearchException($"No such parameter `{SearchErrors.Show(token.Text.Span)}`");
 
     /// <summary>Reads a number or a parameter that has one, after any minus signs.</summary>
-    /// <param name="isExclusive">Whether the parameter's value starts with a parenthesis, as the end of a range may.</param>
+    /// <param name="isExclusive">Whether the parameter's value starts with an opening parenthesis, which makes a bound of a numeric range exclusive.</param>
     public double TakeNumber(out bool isExclusive)
     {
         int sign = 1;
@@ -119,7 +119,7 @@ internal sealed class QueryReader
         ? new($"Invalid numeric value ({SearchErrors.Show(ParameterOf(token))}) for parameter `{SearchErrors.Show(token.Text.Span)}`")
         : Error("Syntax error", token);
 
-    /// <summary>The field that a token names. One that is unknown or of another type is an error, except in dialect 1, where it is null.</summary>
+    /// <summary>Looks up the schema field that a token names. If the field is unknown or has the wrong type, dialect 1 returns null and later dialects fail the query.</summary>
     public T? FieldOf<T>(in QueryToken token, string type)
         where T : FieldDefinition
     {

@@ -23,7 +23,7 @@ internal enum TokenKind
     Comparison,
     Arrow,
 
-    /// <summary>One character that has a meaning of its own.</summary>
+    /// <summary>A punctuation character that is part of the query syntax.</summary>
     Sign,
 }
 
@@ -33,7 +33,7 @@ internal enum TokenKind
 /// <param name="Text">The token's text with escapes, but without quotes, stars and the sign of a field or parameter.</param>
 internal readonly record struct QueryToken(TokenKind Kind, int Offset, ReadOnlyMemory<byte> Text)
 {
-    /// <summary>The kind of a pattern.</summary>
+    /// <summary>For a pattern token, which kind of pattern it is, such as a prefix or a wildcard.</summary>
     public PatternKind Pattern { get; init; }
 
     /// <summary>Whether the text is the name of a parameter, which is so in <c>$name</c> and in patterns such as <c>$name*</c>.</summary>

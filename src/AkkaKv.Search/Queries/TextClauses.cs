@@ -46,7 +46,7 @@ internal sealed class TextClauses
     /// <summary>The intersection of any number of nodes, with the query's SLOP and INORDER.</summary>
     public QueryNode? Intersect(List<QueryNode> children) => children.Count > 1 ? new AndNode(children, Slop, IsInOrder) : children.FirstOrDefault();
 
-    /// <summary>Whether a node is as <see cref="Intersect"/> makes it, so that it can take more children.</summary>
+    /// <summary>Whether a query node is a plain AND like those that <see cref="Intersect"/> creates, so that more operands can be added to it.</summary>
     public bool IsPlain(AndNode node) => !node.IsPhrase && node.Weight == 1 && node.Slop == Slop && node.IsInOrder == IsInOrder;
 
     /// <summary>Parses one text clause; returns null for a stop word.</summary>

@@ -31,7 +31,7 @@ public abstract record StringField : FieldDefinition
     /// <summary>INDEXEMPTY: the empty string can be searched.</summary>
     public bool IndexesEmpty { get; init; }
 
-    /// <summary>WITHSUFFIXTRIE. Suffixes can be searched without it.</summary>
+    /// <summary>Whether the field was declared with WITHSUFFIXTRIE. Suffix queries also work without that option.</summary>
     public bool HasSuffixTrie { get; init; }
 }
 

@@ -25,7 +25,7 @@ internal static class SchemaKeywords
         _ => "VECTOR",
     };
 
-    /// <summary>The options of an index that have no value and that FT.INFO shows, in its order.</summary>
+    /// <summary>Lists the flags (options without a value) that are set on an index, in the order in which FT.INFO shows them.</summary>
     public static string[] FlagsOf(IndexDefinition index) => Present(
         (index.NoFrequencies, "NOFREQS"),
         (index.NoFields, "NOFIELDS"),

@@ -4,7 +4,7 @@ using AkkaKv.Search.Matching;
 
 namespace AkkaKv.Search.Searching;
 
-/// <summary>A match whose fields are not loaded yet, with the version that its document had then.</summary>
+/// <summary>A matching document whose fields are not loaded yet, with the version that the document had when it matched.</summary>
 internal readonly record struct SearchCandidate(ResultRow Row, Match Match, uint Version);
 
 /// <summary>Keeps the best <paramref name="capacity"/> matches in result order, in a heap with the worst on top.</summary>

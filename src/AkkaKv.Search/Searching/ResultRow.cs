@@ -40,7 +40,7 @@ internal sealed class ResultRow
 
     public required ReadOnlyMemory<byte> Text { get; init; }
 
-    /// <summary>The reply to WITHSORTKEYS; empty for a null.</summary>
+    /// <summary>The row's sort key as FT.SEARCH returns it for WITHSORTKEYS; empty if the reply has a null in its place.</summary>
     public ReadOnlyMemory<byte> SortKey { get; set; }
 
     /// <summary>The row's returned fields, as <see cref="RowLoader"/> packs them.</summary>

@@ -8,7 +8,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Searching;
 
-/// <summary>Reads what a match is sorted by, and the fields of a row.</summary>
+/// <summary>Loads the sort values and the returned fields of the documents that match an FT.SEARCH.</summary>
 internal sealed class RowLoader(SearchPlan plan, SearchIndex index, long nowMs, QueryWorkMeter meter)
 {
     private readonly DocumentReader _reader = new(index.Database, plan.Definition, nowMs, meter) { PrintsAllMatches = plan.PrintsAllMatches };

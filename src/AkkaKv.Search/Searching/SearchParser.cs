@@ -95,7 +95,7 @@ internal sealed class SearchParser(IndexDefinition definition, int defaultDialec
                 _withSortKeys = true;
                 break;
             case "WITHCOUNT" or "WITHOUTCOUNT":
-                // WITHOUTCOUNT allows an inexact total. The total is always exact, which serves both.
+                // WITHOUTCOUNT permits an inexact total count. This server always counts exactly, which satisfies both WITHCOUNT and WITHOUTCOUNT.
                 break;
             case "LIMIT":
                 ReadLimit(cursor);

@@ -5,7 +5,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Searching;
 
-/// <summary>A value of a result under its name: a field of the document, or one of the query's distances.</summary>
+/// <summary>A named value in each FT.SEARCH result row: either a field of the document or a vector distance that the query computes.</summary>
 /// <param name="Name">The column's name in the reply.</param>
 /// <param name="Source">The document field or path that holds the value; null for a distance.</param>
 /// <param name="Distance">The position in <see cref="Match.Distances"/>; -1 for a field.</param>

@@ -8,7 +8,7 @@ internal static class CaseFolding
 {
     private const int CharacterLengthMax = 4;
 
-    // The only letter whose lower case is two code points. .NET leaves it unchanged.
+    // The capital I with a dot above is the only letter whose lower case is two code points. .NET's own conversion leaves it unchanged.
     private const int DottedCapitalI = 0x130;
 
     /// <summary>A size that holds any text of <paramref name="length"/> bytes in lower case. A few letters grow from two bytes to three.</summary>

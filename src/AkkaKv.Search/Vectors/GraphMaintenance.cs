@@ -210,7 +210,7 @@ internal sealed unsafe class GraphMaintenance
 
             Linker.LinkInNewDirections(_subject, _candidates.AsSpan(_triedCount, 1), int.MaxValue);
 
-            // A candidate is compared with the links until one rules it out. Those vectors are in the cache.
+            // Each candidate neighbour is compared with the neighbours already chosen, until one rules it out. The chosen neighbours' vectors are already in the processor's cache.
             _budget -= 1 + (_subject->Links(_layer).Count / 8);
         }
 

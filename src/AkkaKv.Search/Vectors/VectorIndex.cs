@@ -52,7 +52,7 @@ internal sealed unsafe class VectorIndex
     /// <summary>An exclusive upper bound on the ids of documents that have a vector.</summary>
     public int DocumentLimit { get; private set; }
 
-    /// <summary>Counts the changes of vectors, so that a search can tell whether there was one since it began.</summary>
+    /// <summary>A counter that increases whenever a vector changes, so that a search can tell whether the index has changed since the search began.</summary>
     public long Changes { get; private set; }
 
     public int ComparisonsPerStep { get; }
@@ -135,7 +135,7 @@ internal sealed unsafe class VectorIndex
         }
     }
 
-    /// <summary>Takes the vector from a document, if it has one. It needs no memory.</summary>
+    /// <summary>Removes a document's vector from the index, if it has one. This allocates no memory.</summary>
     public void Remove(int document)
     {
         var node = _byDocument[document];

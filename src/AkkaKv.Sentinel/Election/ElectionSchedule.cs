@@ -72,7 +72,7 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
         }
     }
 
-    /// <summary>Another sentinel has won this epoch, and will report no progress until its replica is promoted.</summary>
+    /// <summary>Records that another sentinel has won the election in the given epoch. The winner is given time, because it reports no progress until it has promoted a replica.</summary>
     public void LostTo(long epoch) =>
         _redisLeader = (epoch, monitor.Now + Math.Min(monitor.Timings.RedisLeaderTimeoutMs, monitor.Settings.FailoverTimeoutMs));
 

@@ -24,7 +24,7 @@ internal sealed class VoteRequestHandler(MonitorState monitor, VoterState votes,
             _postponed = (request, monitor.Now + monitor.Timings.ElectionTimeoutMs);
             return;
         }
-        // A candidate with an old configuration gets ours in the reply to its hello.
+        // A candidate whose master configuration is outdated learns this sentinel's newer one from the reply to its hello message.
         if (request.ConfigEpoch >= monitor.ConfigEpoch && Vote(request.SenderId, request.Epoch))
         {
             leases.VotedForReplacement(isDead: !request.SparesLease);

@@ -24,10 +24,10 @@ internal static class DataLossPlan
         return (monitor.MasterEpoch with { Number = lastOfGeneration }).AfterLoss();
     }
 
-    /// <summary>Whether the node's data are older than a loss that a user has accepted.</summary>
+    /// <summary>Whether a node's data date from before a data loss that a user has accepted with SENTINEL ACCEPT-DATA-LOSS.</summary>
     public static bool Covers(MonitorState monitor, QuorumReport report) => monitor.MasterEpoch.Number / GenerationLength > report.Epoch / GenerationLength;
 
-    /// <summary>After an accepted loss: a member that has more data than the master, or may have once it has loaded its files. Null if there is none.</summary>
+    /// <summary>After a user has accepted a data loss, finds a quorum member that has more data than the master, or may have more once it has loaded its files. Returns null if there is none.</summary>
     public static WatchedReplica? FindRival(MonitorState monitor)
     {
         if (monitor.MasterEpoch.IsEstablished || monitor.Master.Quorum is not { IsLoading: false } own || !Covers(monitor, own))

@@ -124,7 +124,7 @@ internal abstract class WatchedInstance
         Link.Send(SentCommandPurpose.Discard, "SCRIPT", "KILL");
     }
 
-    /// <summary>Copies the state of the same process from its entry under its former role.</summary>
+    /// <summary>Copies what the sentinel knows about a node from the entry that the node had before its role changed.</summary>
     protected void Inherit(WatchedInstance former)
     {
         RunId = former.RunId;

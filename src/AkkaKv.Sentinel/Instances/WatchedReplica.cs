@@ -89,7 +89,7 @@ internal sealed class WatchedReplica : WatchedInstance
     /// <summary>The node or its master has reported this address. Otherwise the address was configured, or came from another sentinel.</summary>
     public bool IsReported { get; set; }
 
-    /// <summary>This entry is the master's own process under another name.</summary>
+    /// <summary>Whether this supposed replica is really the master itself, known under another address.</summary>
     public bool IsMasterItself => Monitor.Master is { IsDown: false, ReportedRole: InstanceRole.Master } master && IsSameProcess(master);
 
     public bool IsPromoted { get; set; }

@@ -45,7 +45,7 @@ public sealed record PersistMasterState(MasterState State) : SentinelEffect;
 /// <summary>Send a message to one peer sentinel, identified by its id.</summary>
 public sealed record SendToPeerSentinel(string PeerId, PeerMessage Message) : SentinelEffect;
 
-/// <summary>Send to every sentinel the host knows, whether the monitor has met it or not.</summary>
+/// <summary>An effect that sends a message to every sentinel known to this process, including those that the master's monitor has not heard from yet.</summary>
 public sealed record BroadcastToSentinels(PeerMessage Message) : SentinelEffect;
 
 /// <summary>Send a lease grant to the node that requested it.</summary>
@@ -113,6 +113,6 @@ public sealed record MasterSummary(
     /// <summary>The replicas that have announced themselves.</summary>
     public AddressSet ReplicaAddresses { get; init; } = AddressSet.Empty;
 
-    /// <summary>The announced replicas that are down.</summary>
+    /// <summary>The addresses of the master's replicas that have announced themselves to the sentinel and are now down.</summary>
     public AddressSet DownReplicas { get; init; } = AddressSet.Empty;
 }

@@ -246,8 +246,7 @@ internal sealed class PeerTracker(
         }
 
         monitor.Master.IsConfirmed = true;
-        // Only in this case does the master's confirmed flag need its own write to disk. Otherwise it is persisted together with a newly discovered peer, or
-        // implied for an elected master.
+        // Write the state to disk only if the master was never elected and the peer that confirms its address is already known. A newly discovered peer causes a write anyway, and an elected master counts as confirmed.
         if (monitor.ConfigEpoch == 0 && monitor.FindPeer(hello.SenderId) is not null)
         {
             monitor.Persist();

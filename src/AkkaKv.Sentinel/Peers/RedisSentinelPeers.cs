@@ -65,7 +65,7 @@ internal sealed class RedisSentinelPeers(MonitorState monitor, PeerTracker peers
         }
         if (Find(number) is not { } sentinel)
         {
-            // The link is to an instance: publish a hello there at once.
+            // The new connection leads to a data node, so publish this sentinel's hello message on that node at once.
             _lastGreeting = "";
             return false;
         }

@@ -19,7 +19,7 @@ namespace AkkaKv.Sentinel;
 /// <param name="CpuSystemSeconds">The CPU time used in kernel mode, in seconds.</param>
 /// <param name="CpuUserSeconds">The CPU time used in user mode, in seconds.</param>
 /// <param name="TiltSinceSeconds">How long TILT has lasted; -1 when there is none.</param>
-/// <param name="SimulatedFailures">SIMULATE-FAILURE's flags.</param>
+/// <param name="SimulatedFailures">The crash points that SENTINEL SIMULATE-FAILURE has enabled, as bit flags.</param>
 /// <param name="RunningScripts">The number of notification and reconfiguration scripts that are running.</param>
 /// <param name="QueuedScripts">The number of notification and reconfiguration scripts that are running or queued.</param>
 public sealed record SentinelProcessStatistics(

@@ -113,7 +113,7 @@ public sealed record SentinelSubcommand(
     /// <summary>Finds a SENTINEL subcommand by name, ignoring case; null if there is none.</summary>
     public static SentinelSubcommand? Find(string name) => ByName.GetValueOrDefault(name);
 
-    /// <summary>An optional last argument. Redis does not know it, so the arity does not count it.</summary>
+    /// <summary>An optional final keyword of the SENTINEL subcommand. Redis does not have this keyword, so the subcommand's arity does not count it.</summary>
     public string? LastWord { get; private init; }
 
     /// <summary>Whether a request has as many arguments (SENTINEL included) as it needs.</summary>

@@ -142,7 +142,7 @@ public sealed class SlotMapConsensus
         }
         else if (IsBehindDataNodes && RestoredOver(_memory.Accepted) is not null)
         {
-            // Usually the notice of the chosen map is only late, and cancels this ballot before it opens.
+            // Wait before opening a ballot to learn the newer slot map. Usually the message that announces that map is only late, and its arrival cancels the ballot.
             _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _pauses.DrawShort());
         }
     }
@@ -349,7 +349,7 @@ public sealed class SlotMapConsensus
     {
         Witnesses?.Expire(_now);
 
-        // A first map that only some voters have accepted is still part of the bootstrap.
+        // A cluster's first slot map still counts as being created while only some of the voting sentinels have accepted it.
         return newest is null || (newest.Version == 1 && Witnesses?.HasPast == false)
             ? Witnesses?.ObstacleToBootstrap(_first?.Shards ?? [], _now)
             : Witnesses?.ObstacleToRestoring(newest);

@@ -4,7 +4,7 @@ using AkkaKv.Backup.Stores;
 
 namespace AkkaKv.Server.Backups;
 
-/// <summary>The option <c>--endpoint</c>. It also opens the store for an archive's name.</summary>
+/// <summary>The command-line option <c>--endpoint</c>, which names an S3 server. This class also opens the storage that holds a given backup archive.</summary>
 internal sealed class ArchiveStoreOption
 {
     private readonly Option<string?> _endpoint = new("--endpoint", "--endpoint-url")

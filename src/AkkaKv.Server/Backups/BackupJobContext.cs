@@ -20,7 +20,7 @@ internal sealed record BackupJobContext(ParseResult Arguments, JobEventLoop Loop
     /// <summary>Polls the job's files until the process ends.</summary>
     private readonly FileWatcher _files = new(Loop.Machine.Disk, Loop.Machine.Workers);
 
-    /// <summary>Makes a job the command's action, and adds <c>--json</c>.</summary>
+    /// <summary>Sets a backup, restore or copy job as the action of a command-line command, and adds the <c>--json</c> option to that command.</summary>
     /// <param name="command">The command-line command that runs the job.</param>
     /// <param name="interrupted">The message for a job that a signal has ended early.</param>
     /// <param name="job">The job, which runs on the event loop.</param>

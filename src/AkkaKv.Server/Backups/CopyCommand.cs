@@ -80,7 +80,7 @@ internal sealed class CopyCommand
 
         var report = await job.RunAsync(run.Stop);
 
-        // A script that has asked for the cutover takes exit code 0 to mean that it has happened.
+        // A script that has requested the cutover (the final switch to the copy's target) takes exit code 0 to mean that the cutover has happened.
         if (!report.IsCutOver && (parsed.GetValue(_cutover) || triggers.HasFired))
         {
             throw new OperationCanceledException();

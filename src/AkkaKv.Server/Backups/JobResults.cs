@@ -8,7 +8,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Server.Backups;
 
-/// <summary>Each job's report as sentences and as JSON. Scripts depend on the names of the fields.</summary>
+/// <summary>Formats the final report of a backup, restore or copy job, as text and as JSON. Users' scripts depend on the JSON field names.</summary>
 internal static class JobResults
 {
     private const string Unordered = "The shards were read one after the other, so a write may be there without an earlier one on another shard.";

@@ -13,7 +13,7 @@ namespace AkkaKv.Server.CommandLine;
 /// </summary>
 internal sealed class ClusterCommand
 {
-    /// <summary>redis-cli's variable: a password on the command line would show in the list of processes.</summary>
+    /// <summary>The environment variable that holds the password, the same as for redis-cli. A password on the command line would be visible in the process list.</summary>
     private const string PasswordVariable = "REDISCLI_AUTH";
 
     private readonly Command _command = new(

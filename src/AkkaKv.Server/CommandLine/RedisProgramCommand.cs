@@ -15,7 +15,7 @@ internal static class RedisProgramCommand
     private static readonly string[] Sentinels = ["redis-sentinel", "valkey-sentinel"];
     private static readonly string[] Programs = ["redis-server", "valkey-server", .. Sentinels];
 
-    /// <summary>The arguments as Redis's program would get them, with its name first; null if the process is called by a name of our own.</summary>
+    /// <summary>Returns the command-line arguments as redis-server or redis-sentinel would get them, with that program's name first. Returns null if the process was not started as one of those programs.</summary>
     public static string[]? ArgumentsOf(string[] arguments)
     {
         if (arguments is [var first, ..] && Programs.Contains(first))

@@ -178,7 +178,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         int beforeAll = 0;
         foreach ((int position, (string name, int column)) in _columns.Index())
         {
-            // A hash that is loaded whole already includes this field in its stored form.
+            // Do not output an implicitly loaded field separately if LOAD * already returns it as part of the whole hash.
             if (!HasWholeHash || _implicitLoads.GetValueOrDefault(column) is not { } load || (load.Source.Field?.Identifier ?? name) != name)
             {
                 outputs.Add(new PipelineOutput(Encoding.Latin1.GetBytes(name), column));

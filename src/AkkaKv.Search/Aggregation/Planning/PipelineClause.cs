@@ -31,6 +31,6 @@ internal sealed record SortClause : PipelineClause
 
     public int Offset { get; set; }
 
-    /// <summary>The count of LIMIT, or MAX.</summary>
+    /// <summary>The maximum number of rows to keep, from the count of LIMIT or from SORTBY's MAX option.</summary>
     public int? Count { get; set; }
 }

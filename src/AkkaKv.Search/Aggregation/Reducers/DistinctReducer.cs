@@ -54,7 +54,7 @@ internal class DistinctReducer(int column, AggregationBudget budget) : Reducer(c
         return new ReducerState((int)reader.Read().Number, reader.Read(), Value.Of(_occurrences[pair]));
     }
 
-    /// <summary>Gives all states to <paramref name="visit"/>: group after group, and the values of each in ascending order.</summary>
+    /// <summary>Calls <paramref name="visit"/> with each distinct value and its number of occurrences, group by group, and within a group in ascending order of value.</summary>
     protected IEnumerable<WorkStep> VisitInOrder(Action<ReducerState> visit)
     {
         budget.Take(2L * Unsafe.SizeOf<GroupValueSortKey>() * _pairs.Count);

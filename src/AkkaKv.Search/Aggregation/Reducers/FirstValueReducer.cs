@@ -5,7 +5,7 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Reducers;
 
-/// <summary>FIRST_VALUE. Without BY, and among ties, the first row is that with the lowest rank and key.</summary>
+/// <summary>The FIRST_VALUE reducer of FT.AGGREGATE. Without BY, or among rows that tie, it takes the row with the lowest rank (KNN distance or earlier sort position), and then the lowest key.</summary>
 internal sealed class FirstValueReducer(int column, SortColumn? by, AggregationBudget budget) : Reducer(column)
 {
     // For each group, the encoded sort value, rank, key and result of the first row so far.
@@ -18,7 +18,7 @@ internal sealed class FirstValueReducer(int column, SortColumn? by, AggregationB
 
     public override void Import(in ReducerState state)
     {
-        // A state without a rank comes from a group that had no candidate row, and is ignored.
+        // Ignore a shard's partial FIRST_VALUE result that has no rank value: that shard had no candidate row for the group.
         if (state.Second.Kind == ValueKind.Missing || (_firsts[state.Group] is not null && Compare(state, StateOf(state.Group)) >= 0))
         {
             return;

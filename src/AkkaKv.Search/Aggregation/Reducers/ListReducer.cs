@@ -4,7 +4,7 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Reducers;
 
-/// <summary>TOLIST: the different values in ascending order.</summary>
+/// <summary>The TOLIST reducer of FT.AGGREGATE, which returns each group's distinct values in ascending order.</summary>
 internal sealed class ListReducer(int column, AggregationBudget budget) : DistinctReducer(column, budget)
 {
     private readonly ChunkList<Value> _lists = new(budget);
@@ -26,7 +26,7 @@ internal sealed class ListReducer(int column, AggregationBudget budget) : Distin
             int size = ValueWriter.SizeOf(state.First);
             AggregateLimits.CheckRowBytes((long)_items.Pending.Length + size);
 
-            // The writer's arrays double, so they take up to twice their content.
+            // The output buffer grows by doubling, so it may use up to twice as much memory as its content.
             Budget.Take(2L * size);
             Budget.Meter.AddBytes(size);
             _items.Encode(state.First);

@@ -64,7 +64,7 @@ internal abstract class LowestHashReducer(int column, int size, AggregationBudge
         return Value.Of((MurmurHash.Of64(_hashed.Pending, seed: 0) >> (64 - Bits)) / (double)(1L << Bits));
     }
 
-    // A list has room for up to twice its entries.
+    // Charge twice each entry's size to the memory budget, because a list's capacity may be up to twice its length.
     private static long BytesOf(in Value item) =>
         (2 * Unsafe.SizeOf<(double, Value)>()) + (item.Kind >= ValueKind.Text ? AggregationBudget.ArrayOverheadBytes + (long)item.Length : 0);
 }

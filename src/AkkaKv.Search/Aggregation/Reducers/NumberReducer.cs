@@ -3,7 +3,7 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Reducers;
 
-/// <summary>The reducers whose state is a few numbers.</summary>
+/// <summary>The statistics that FT.AGGREGATE can compute by keeping only a few numbers per group.</summary>
 internal enum NumericStatistic
 {
     Count,

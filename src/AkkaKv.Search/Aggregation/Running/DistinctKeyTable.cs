@@ -12,7 +12,7 @@ internal sealed class DistinctKeyTable(AggregationBudget budget)
     private const int None = -1;
     private const int BlockBytesMax = 64 * 1024;
 
-    // Slot n has key n, and the head of bucket n.
+    // Element n of this list holds both the key numbered n and the head of hash bucket n's chain.
     private readonly ChunkList<DistinctKeySlot> _slots = new(budget);
     private byte[] _block = [];
     private int _blockUsed;

@@ -16,7 +16,7 @@ internal sealed class PipelineRun
     // The version of the record format, so that servers with different formats refuse each other's partial results.
     private const ulong PartVersion = 1;
 
-    // The time charged to the matcher to make it yield after the current match; more than one matcher step.
+    // The amount of work to report to the query matcher so that it yields after the current match. It exceeds what the matcher does between two yields.
     private const int StepMicroseconds = 200;
 
     private readonly Pipeline _pipeline;

@@ -75,7 +75,7 @@ internal sealed unsafe class NameTable<TValue>
         block.FreeBlocks(_heap);
     }
 
-    /// <summary>Carries on a resize of the hash table, which otherwise advances only with changes. False if there is none.</summary>
+    /// <summary>Continues an incremental resize of the hash table, which otherwise advances only when the table is changed. Returns false if no resize is in progress.</summary>
     public bool ResizeSome()
     {
         bool isResizing = _table.IsResizing;

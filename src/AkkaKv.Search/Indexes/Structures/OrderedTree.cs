@@ -53,7 +53,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         }
     }
 
-    /// <summary>How many entries are less than the probe.</summary>
+    /// <summary>Counts the tree's entries that are less than the search key.</summary>
     public long Rank<TProbe>(scoped TProbe probe)
         where TProbe : IComparable<TEntry>, allows ref struct
     {
@@ -90,7 +90,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
 
     private static TEntry FirstOf(TreeNode* node, int index) => node->IsLeaf ? Entries(node)[index] : Branches(node)[index].First;
 
-    /// <summary>The first entry that is not less than the probe.</summary>
+    /// <summary>Finds the tree's first entry that is not less than the search key.</summary>
     private static int EntryIndex<TProbe>(TreeNode* leaf, scoped TProbe probe)
         where TProbe : IComparable<TEntry>, allows ref struct
     {
@@ -105,7 +105,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         return low;
     }
 
-    /// <summary>The last branch whose first entry is not greater than the probe, or else the first branch.</summary>
+    /// <summary>Finds the last child of an inner node whose first entry is not greater than the search key, or else the first child.</summary>
     private static int BranchIndex<TProbe>(TreeNode* node, scoped TProbe probe)
         where TProbe : IComparable<TEntry>, allows ref struct
     {
@@ -232,7 +232,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         return true;
     }
 
-    /// <summary>Joins a child and the next one if a quarter of the node stays free, so that the next entry does not split them again.</summary>
+    /// <summary>Merges a child node with its next sibling, but only if a quarter of the merged node stays free, so that the next insertion does not split it again.</summary>
     private bool TryMerge(TreeNode* parent, int index)
     {
         if (index < 0 || index + 1 == parent->Count)

@@ -67,7 +67,7 @@ internal abstract class Condition(MatchContext context, double weight)
     /// <summary>The distance between the matched words, for scoring; see <see cref="Proximity.DistanceOf"/>.</summary>
     public virtual int WordDistance() => 1;
 
-    /// <summary>Sets the distances of the vector ranges that have matched.</summary>
+    /// <summary>Records the tested document's vector distance for each VECTOR_RANGE clause that it has matched.</summary>
     public virtual void AddDistances(string[] names, double[] distances)
     {
     }

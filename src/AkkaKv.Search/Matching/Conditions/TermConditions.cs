@@ -127,7 +127,7 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
         Candidates = IsWorthIt() ? CandidateSource.OfTerms(Context.Terms, terms, documents, Context.Meter) : null;
     }
 
-    /// <summary>Takes terms from the front of <paramref name="rest"/> up to the first that is selected, and returns its occurrences; none at the end.</summary>
+    /// <summary>Skips terms at the front of <paramref name="rest"/> until one matches the pattern, and returns that term's occurrences. Returns an empty span if no matching term is left.</summary>
     protected ReadOnlySpan<ulong> TakeSelected(scoped ref ReadOnlySpan<ulong> rest, bool isInText)
     {
         while (!rest.IsEmpty)
@@ -151,7 +151,7 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
 internal sealed class WordPatternCondition(MatchContext context, WordNode node)
     : PatternCondition(context, node.Weight, new TermExpansion(TermKind.Word, 0, node.Pattern))
 {
-    // Where the words that have matched are among the record's occurrences.
+    // For each word that has matched the pattern, the range of its entries in the document's list of term occurrences.
     private readonly List<Range> _words = [];
     private readonly List<double> _scores = [];
 

@@ -61,18 +61,18 @@ internal sealed class CircleCondition(MatchContext context, CircleNode node) : N
 
 internal sealed class VectorRangeCondition(MatchContext context, VectorRangeNode node) : Condition(context, node.Weight)
 {
-    // A vector range is estimated to match 1/n of the vectors. A filter with fewer candidates is read instead of the graph.
+    // A VECTOR_RANGE clause is estimated to match the number of vectors divided by this constant. If another condition has fewer candidates, the query reads those instead of searching the HNSW graph.
     private const int GraphShare = 16;
 
     private readonly VectorQuery _query = new(context.Index.VectorsOf(node.Field), node.Vector);
 
-    // The radius has the precision of the distances, as in the search.
+    // The radius is rounded to the floating-point precision of the field's distances, as it is in the vector range search.
     private readonly double _radius = node.Field.Type == VectorType.Float64 ? node.Radius : (float)node.Radius;
     private double _distance;
 
     public override ConditionCost Effort => ConditionCost.Vector;
 
-    /// <summary>The cost of computing one distance, in step units.</summary>
+    /// <summary>The cost of computing one vector distance, in the work units that decide when a query yields.</summary>
     public static int UnitsOf(VectorField field) => 2 + (field.VectorBytes / 256);
 
     public override IEnumerable<WorkStep> Plan(long limit)
@@ -115,7 +115,7 @@ internal sealed class KeysCondition(MatchContext context, KeysNode node) : Condi
         List<int> documents = [];
         foreach (byte[] key in node.Keys)
         {
-            // A retired id is left out, because it may go to another key during this query.
+            // Skip the id of a removed document, because the id may be reused for another key during this query.
             int document = Context.Index.Documents.Find(key);
             if (Context.Index.Documents.RecordOf(document).Exists && _documents.Add(document))
             {
