@@ -35,7 +35,7 @@ internal static class AcceptLoop
             }
             catch (Exception e) when (e is SocketException or ObjectDisposedException)
             {
-                // The client has gone already; the others must still be accepted.
+                // This client has already disconnected; keep accepting other clients.
                 socket.Dispose();
             }
         }

@@ -59,7 +59,7 @@ public abstract class ConnectedSocket : IDisposable
     /// <summary>Creates the I/O implementation for this socket. Called at most once.</summary>
     internal abstract SocketIo CreateIo(ISocketIoOwner owner);
 
-    /// <summary>Holds back further output, so that it arrives together with the end of the stream.</summary>
+    /// <summary>Delays further output on the socket, so that the peer receives it together with the end of the stream.</summary>
     internal abstract void HoldOutputUntilClosed();
 
     /// <summary>Shuts down both directions of the socket; the peer still receives the data already sent.</summary>

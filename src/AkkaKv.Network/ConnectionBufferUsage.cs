@@ -32,7 +32,7 @@ internal struct ConnectionBufferUsage(TrafficCounters counters)
         _reported = held;
     }
 
-    /// <summary>Like <see cref="Report"/>, but only if memory is already reported. Unreported memory may be freed before it needs counting.</summary>
+    /// <summary>Updates the node's buffer memory counters like <see cref="Report"/>, but only if this connection already has memory counted. Memory that is not counted yet may be freed before it needs counting.</summary>
     public void ReportIfCounted()
     {
         if (_reported > 0)
@@ -41,7 +41,7 @@ internal struct ConnectionBufferUsage(TrafficCounters counters)
         }
     }
 
-    /// <summary>Moves this connection's memory to other counters.</summary>
+    /// <summary>Transfers this connection's counted buffer memory from its current traffic counters to the given ones.</summary>
     public void Move(TrafficCounters other)
     {
         var told = _reported;

@@ -90,7 +90,7 @@ internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeP
 
     private async Task<IPAddress[]> Run(string host)
     {
-        // Leave the caller's thread and lock, because starting a lookup may block too.
+        // Start the DNS lookup on another thread, outside the caller's lock, because even starting it may block.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         try
         {

@@ -5,7 +5,7 @@ namespace AkkaKv.Network;
 /// <summary>Open ports or an open Unix socket. Disposing closes them, but not the connections that were accepted.</summary>
 public interface IListener : IDisposable
 {
-    /// <summary>The addresses with their real ports, the plain port first. A Unix socket has none.</summary>
+    /// <summary>The addresses and actual ports being listened on, with the non-TLS port first. The list is empty for a Unix socket.</summary>
     IReadOnlyList<IPEndPoint> EndPoints { get; }
 
     /// <summary>Starts accepting connections.</summary>

@@ -2,9 +2,7 @@ using AkkaKv.Network.Tls;
 
 namespace AkkaKv.Network;
 
-/// <summary>
-/// A machine's network. Safe from any thread. Callbacks run on threads of the network, never inside the call that they answer, and must be quick.
-/// </summary>
+/// <summary>Provides a machine's network operations, and is thread-safe. Callbacks run on the network's own threads, never inside the call that started the operation, and must be quick.</summary>
 public interface INetwork
 {
     /// <summary>
@@ -22,9 +20,9 @@ public interface INetwork
     /// <summary>Connects, and reports the result exactly once. The receiver owns the socket, so it must dispose one that it no longer wants.</summary>
     void Connect(ConnectRequest request, Action<ConnectResult> done);
 
-    /// <summary>Opens the ports of one role: the plain one, the one with TLS, or both.</summary>
+    /// <summary>Opens a server's listening ports: the non-TLS port, the TLS port, or both.</summary>
     /// <param name="hosts">The addresses to listen on, as <see cref="ListenAddress.ParseAll"/> reads them.</param>
-    /// <param name="port">The plain port; 0: none if there is a TLS port, else the system chooses.</param>
+    /// <param name="port">The non-TLS port. With 0, no such port is opened if there is a TLS port; otherwise the system chooses one.</param>
     /// <param name="tlsPort">The port with TLS; 0: none.</param>
     /// <param name="backlog">How many connections may wait to be accepted.</param>
     /// <param name="tls">The certificates of the TLS port.</param>

@@ -4,7 +4,7 @@ using AkkaKv.Network.Tls;
 
 namespace AkkaKv.Network;
 
-/// <summary>The ports of one role: the plain one, the one with TLS, or both.</summary>
+/// <summary>A server's listeners for its non-TLS port, its TLS port, or both.</summary>
 internal sealed class PlainAndTlsListeners : IListener
 {
     private readonly List<TcpAcceptor> _acceptors = [];
@@ -18,7 +18,7 @@ internal sealed class PlainAndTlsListeners : IListener
 
     /// <summary>Binds and listens; accepting begins with <see cref="Start"/>.</summary>
     /// <param name="hosts">The addresses to listen on, as <see cref="ListenAddress.ParseAll"/> reads them.</param>
-    /// <param name="port">The plain port; 0: none if there is a TLS port, else the system chooses.</param>
+    /// <param name="port">The non-TLS port. With 0, no such port is opened if there is a TLS port; otherwise the system chooses one.</param>
     /// <param name="tlsPort">The port with TLS; 0: none.</param>
     /// <param name="backlog">How many connections may wait to be accepted.</param>
     /// <param name="tls">The certificates of the TLS port.</param>

@@ -22,16 +22,13 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>After this many consecutive receives that complete at once, the connection yields its thread to other sockets.</summary>
     private const int ReceivesBeforeYield = 16;
 
-    /// <summary>This many input bytes count as one more receive before yielding, because executing a long pipeline takes more time than receiving it.</summary>
+    /// <summary>A connection yields its thread after a number of consecutive receives, and this many input bytes count as one extra receive. The reason is that executing a long pipeline takes more time than receiving it.</summary>
     private const int BytesPerReceive = 16 * 1024;
 
     /// <summary>The largest initial buffer for a connection that has needed more than the standard size before.</summary>
     private const int RoomWantedMax = 256 * 1024;
 
-    /// <summary>
-    /// The most bytes of one receive into memory that the subclass supplies. Such a receive counts as a quarter of the receives allowed before the thread
-    /// yields.
-    /// </summary>
+    /// <summary>The maximum bytes of one receive directly into memory that a subclass supplies. Such a receive uses up a quarter of the consecutive receives allowed before the connection yields its thread.</summary>
     private const int ElsewhereAtOnceMax = 256 * 1024;
 
     private readonly ConnectedSocket _socket;
@@ -108,13 +105,13 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>The receive buffer; the unread input is in [<see cref="InputStart"/>, <see cref="InputEnd"/>).</summary>
     protected byte[] Buffer { get; private set; } = [];
 
-    /// <summary>Where the unread input begins; the owner moves it on as it reads.</summary>
+    /// <summary>The index in the receive buffer at which unread input begins. The subclass advances it as it reads.</summary>
     protected int InputStart { get; set; }
 
     /// <summary>The index in the receive buffer at which the received bytes end.</summary>
     protected int InputEnd { get; private set; }
 
-    /// <summary>Set by an owner that has left complete requests unread: <see cref="OnInput"/> is called for them before more is received.</summary>
+    /// <summary>Set by the subclass when it has left complete requests in the receive buffer, so that <see cref="OnInput"/> is called for them before more is received.</summary>
     protected bool HasInputLeft { get; set; }
 
     /// <inheritdoc cref="SocketIo.HasPeerEnded"/>
@@ -132,7 +129,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>The connection is closed, by either side; called once.</summary>
     protected abstract void OnClosed();
 
-    /// <summary>The peer has ended its stream while nothing is received: <see cref="HasPeerEnded"/>. Called once at most, on the socket's thread.</summary>
+    /// <summary>Called when the peer ends its stream while the connection is not receiving; see <see cref="HasPeerEnded"/>. Called at most once, on the socket's thread.</summary>
     protected virtual void OnPeerEnded()
     {
     }
@@ -142,7 +139,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     {
     }
 
-    /// <summary>For an owner that pauses receiving for a long time: ensures on every system that <see cref="OnPeerEnded"/> is called meanwhile.</summary>
+    /// <summary>Ensures on every operating system that <see cref="OnPeerEnded"/> is called even while receiving is paused. Call it before a long pause.</summary>
     protected void WatchPeer() => _io.WatchPeer();
 
     /// <summary>Starts receiving on the connection. Called once.</summary>
@@ -223,10 +220,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         return true;
     }
 
-    /// <summary>The output of an <see cref="Enqueue"/> that returned true. Its caller may change it until it calls <see cref="SendLoop"/>.</summary>
+    /// <summary>The output queued by an <see cref="Enqueue"/> call that returned true. That caller may still modify the output until it calls <see cref="SendLoop"/>.</summary>
     protected OutputBuffer Enqueued => _sending;
 
-    /// <summary>Counts this connection's buffer memory in other counters from now on.</summary>
+    /// <summary>Switches the traffic counters to which this connection's buffer memory is reported.</summary>
     public void CountMemoryIn(TrafficCounters other)
     {
         lock (_sendLock)
@@ -304,17 +301,17 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         _elsewhere = memory[_elsewhereBytes..];
     }
 
-    /// <summary>Stops counting the bytes in external memory as held by this connection. Call it only while no receive is running.</summary>
+    /// <summary>Stops counting the bytes received into the subclass's own memory as this connection's buffer memory. Call it only while no receive is running.</summary>
     protected void ForgetElsewhere()
     {
         _elsewhereBytes = 0;
         HoldInput(InputEnd - InputStart);
     }
 
-    /// <summary>The bytes received into external memory that still count as held.</summary>
+    /// <summary>The number of bytes received into the subclass's own memory that still count as this connection's buffer memory.</summary>
     protected int ElsewhereBytes => _elsewhereBytes;
 
-    /// <summary>Returns the receive buffer to the pool, for an owner that has read everything and pauses for a long time.</summary>
+    /// <summary>Returns the receive buffer to the pool. Call it when all input has been read and receiving will pause for a long time.</summary>
     protected void ReleaseInput()
     {
         var unread = InputEnd - InputStart;

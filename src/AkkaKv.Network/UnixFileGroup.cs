@@ -12,7 +12,7 @@ internal static partial class UnixFileGroup
     private static readonly Lock Lookup = new();
 
     /// <summary>Sets a file's group by name or number, as chgrp does: a container often has no name for a group of its host.</summary>
-    /// <exception cref="IOException">There is no such group, or this user may not give files to it.</exception>
+    /// <exception cref="IOException">The group does not exist, or this user may not assign files to the group.</exception>
     public static void Set(string path, string group)
     {
         if (OperatingSystem.IsWindows())

@@ -23,7 +23,7 @@ internal static unsafe class CosineDistances
             float dot = Dot((sbyte*)left, (sbyte*)right, format.Dimensions);
             var scale = leftRange / VectorFormat.Q8Max * (rightRange / VectorFormat.Q8Max);
 
-            // Redis rounds once where it uses vector instructions, and twice for shorter vectors.
+            // Match Redis's floating-point rounding: it rounds once where it uses SIMD instructions, and twice for vectors too short for them.
             distance = format.Dimensions >= Vector256<sbyte>.Count ? MathF.FusedMultiplyAdd(-dot, scale, 1) : 1 - (dot * scale);
             distance = distance < 0 ? 0 : distance > Farthest ? Farthest : distance;
         }

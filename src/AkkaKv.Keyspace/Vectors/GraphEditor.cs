@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>Adds and removes the nodes of a graph. The same calls give the same graph on every machine. The struct is a stateless handle to a root.</summary>
+/// <summary>Adds and removes the nodes of an HNSW graph. The same calls give the same graph on every machine. This struct only refers to the graph and has no state of its own.</summary>
 internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
 {
     private const int FirstRoom = 4;
@@ -34,7 +34,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         return node;
     }
 
-    /// <summary>Makes sure that one more node can be appended.</summary>
+    /// <summary>Ensures that the graph's node table has room for one more node.</summary>
     public void MakeRoom()
     {
         if (graph->Count == graph->Room)
@@ -95,7 +95,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
     {
         WithdrawAsEntry(node);
 
-        // Top layer first, so that a repair's search never descends through this node.
+        // Unlink the node from the top layer first, so that the searches that find new links for its neighbours never descend through it.
         for (int layer = node->Level; layer >= 0; layer--)
         {
             new LayerLinker(graph, layer).Unlink(node);
@@ -125,10 +125,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         Free(node);
     }
 
-    /// <summary>
-    /// Completes a deep copy of a graph: the root starts as a bytewise copy of <paramref name="source"/> and gets its own nodes. If memory runs out,
-    /// <see cref="FreeSome"/> frees the nodes copied so far.
-    /// </summary>
+    /// <summary>Completes a deep copy of a graph, whose top-level struct starts as a bytewise copy of <paramref name="source"/>, by copying the nodes. If memory runs out, <see cref="FreeSome"/> frees the nodes copied so far.</summary>
     public void CopyFrom(GraphRoot* source)
     {
         *graph = new GraphRoot { Format = source->Format, M = source->M };
@@ -144,7 +141,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         graph->Entry = source->Entry == null ? null : graph->Nodes[source->Entry->Id];
     }
 
-    /// <summary>Frees as many nodes as the budget says; true when nothing is left. Until then the graph may only be freed further.</summary>
+    /// <summary>Frees as many graph nodes as the work budget allows, and returns true when none are left. A partly freed graph must not be used, except to free the rest.</summary>
     public bool FreeSome(ref int budget)
     {
         for (; graph->Count > 0 && budget > 0; budget--)
@@ -166,7 +163,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         return true;
     }
 
-    /// <summary>Chooses the graph's next entry point: a neighbour of the old one, in the highest layer where that has any.</summary>
+    /// <summary>Chooses the graph's next entry point: a neighbour of the old entry point, from the highest layer in which it has neighbours.</summary>
     private GraphNode* SuccessorOf(GraphNode* entry)
     {
         for (int layer = entry->Level; layer >= 0; layer--)
@@ -200,7 +197,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         var bytes = (long)room * sizeof(GraphNode*);
         if (graph->NodesSizeClass == SizeClasses.Large && bytes > SizeClasses.MaxSize)
         {
-            // The system moves the pages of a large block and does not copy them.
+            // Growing a large allocation is cheap, because the operating system remaps its memory pages instead of copying them.
             graph->Nodes = (GraphNode**)heap.ResizeLarge((byte*)graph->Nodes, bytes);
         }
         else

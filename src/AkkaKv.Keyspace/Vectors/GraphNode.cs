@@ -3,9 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>
-/// The header of a node's block. The stored vector follows, then a <see cref="LinkList"/> for each layer from 0 to <see cref="Level"/>. The block never moves.
-/// </summary>
+/// <summary>The header of an HNSW graph node in native memory. The stored vector follows, then a <see cref="LinkList"/> for each layer from 0 to <see cref="Level"/>. The node never moves in memory.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct GraphNode
 {
@@ -24,7 +22,7 @@ internal unsafe struct GraphNode
     /// <summary>How many links the graph node can have in each layer above 0.</summary>
     public ushort UpperRoom;
 
-    /// <summary>The highest layer that has the node.</summary>
+    /// <summary>The highest graph layer that contains this node.</summary>
     public byte Level;
 
     public byte SizeClass;

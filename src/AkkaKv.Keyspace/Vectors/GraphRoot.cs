@@ -3,17 +3,14 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>
-/// A hierarchical navigable small world graph (Malkov and Yashunin, 2016). Nothing points at the root, so it may move. <see cref="GraphSearch"/> reads the
-/// graph, and <see cref="GraphEditor"/> changes it.
-/// </summary>
+/// <summary>The top-level struct of a hierarchical navigable small world graph (Malkov and Yashunin, 2016). Nothing points at this struct, so it may move in memory. <see cref="GraphSearch"/> reads the graph, and <see cref="GraphEditor"/> changes it.</summary>
 /// <remarks>
 /// Unlike in the HNSW paper, every link goes both ways. Redis's files require that, and it lets a removal find all links to a node without a scan.
 /// </remarks>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct GraphRoot
 {
-    /// <summary>The highest level of a node, as in Redis.</summary>
+    /// <summary>The maximum level that a node of the HNSW graph can have, the same as in Redis.</summary>
     public const int LevelMax = 16;
 
     /// <summary>The most links of a node in one layer. A removal takes time in proportion to the square of this.</summary>

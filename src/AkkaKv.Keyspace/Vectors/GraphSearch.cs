@@ -28,7 +28,7 @@ internal sealed unsafe class GraphSearch
     // The nearest nodes found so far, stored as bitwise complements so that the farthest is on top of the min-heap.
     private readonly CandidateHeap _found = new();
 
-    // A node was visited in this search if its stamp is the current one.
+    // Marks visited graph nodes: a node was visited in this search if its stamp equals the current search's stamp.
     private ushort[] _stamps = [];
     private ushort _stamp;
     private byte[] _query = [];
@@ -36,7 +36,7 @@ internal sealed unsafe class GraphSearch
     /// <summary>The calling thread's reusable graph search state.</summary>
     public static GraphSearch Current => _current ??= new GraphSearch();
 
-    /// <summary>Whether the last search stopped at its effort limit.</summary>
+    /// <summary>Whether the last graph search stopped early because it reached the limit on the number of nodes whose links it may follow.</summary>
     public bool HasUsedUpEffort { get; private set; }
 
     /// <summary>Encodes a vector as a node without links, which is valid until the next call.</summary>

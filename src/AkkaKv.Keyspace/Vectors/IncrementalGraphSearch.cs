@@ -18,7 +18,7 @@ internal unsafe interface IGraphNodeLabeler
 /// </summary>
 internal sealed unsafe class IncrementalGraphSearch
 {
-    // Bytes of vectors that are compared in about 100 microseconds, and the fixed cost of a comparison in bytes.
+    // Cost estimates for a graph search: how many vector bytes can be compared in about 100 microseconds, and the fixed overhead of one comparison, also expressed in bytes.
     private const int BytesPerStep = 400_000;
     private const int BytesPerVisit = 400;
 

@@ -2,10 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>Chooses the links of nodes in one layer. It takes no memory of the heap, so it cannot fail halfway.</summary>
+/// <summary>Chooses the links between the nodes of one HNSW graph layer. It allocates no heap memory, so it cannot fail halfway.</summary>
 internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
 {
-    /// <summary>The width of the search for new neighbours of a node that a removal has left with too few.</summary>
+    /// <summary>How many candidates to search for (HNSW's ef) when a removal has left a graph node with too few neighbours.</summary>
     public const int RepairEf = 48;
 
     /// <summary>A node with fewer links than this also accepts neighbours that the diversity heuristic rejects.</summary>
@@ -97,7 +97,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         return count;
     }
 
-    /// <summary>Writes the given nodes that this node is not linked to as sorted <see cref="GraphCandidate"/>s, and returns their number.</summary>
+    /// <summary>Selects those of the given graph nodes that are not yet linked to this node, writes them as sorted <see cref="GraphCandidate"/>s, and returns their number.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public int RankUnlinked(GraphNode* node, ReadOnlySpan<int> others, Span<long> candidates)
     {
@@ -120,9 +120,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
     private bool IsStranger(GraphNode* node, long candidate) =>
         GraphCandidate.IdOf(candidate) != node->Id && !node->Links(layer).Ids.Contains(GraphCandidate.IdOf(candidate));
 
-    /// <summary>
-    /// The HNSW paper's diversity heuristic (algorithm 4): a link is useless if a nearer neighbour is nearer to the candidate, or is a copy of it.
-    /// </summary>
+    /// <summary>The HNSW paper's diversity heuristic (algorithm 4). A candidate is not worth a link if one of the node's nearer neighbours is closer to the candidate than the node is, or is a copy of the candidate.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool LeadsElsewhere(GraphNode* node, long candidate)
     {

@@ -18,7 +18,7 @@ internal readonly record struct VectorFormat(int Dimensions, Quantization Quanti
     /// <summary>The largest magnitude of a <see cref="Quantization.Q8"/> component.</summary>
     public const float Q8Max = 127;
 
-    /// <summary>Bytes of a stored vector. Bits come in whole words of 64.</summary>
+    /// <summary>The size of a stored vector in bytes. A binary-quantized vector is padded to whole 64-bit words.</summary>
     public int Bytes => Quantization switch
     {
         Quantization.None => Dimensions * FloatDistances.ComponentBytesOf(Kernel),
@@ -70,7 +70,7 @@ internal readonly record struct VectorFormat(int Dimensions, Quantization Quanti
         }
     }
 
-    /// <summary>Whether bytes from outside are a stored vector. <see cref="CosineDistances"/> relies on a Q8 component never being -128.</summary>
+    /// <summary>Whether externally supplied bytes are a valid stored vector. <see cref="CosineDistances"/> relies on a Q8 component never being -128.</summary>
     public bool Accepts(ReadOnlySpan<byte> stored) => stored.Length == Bytes && (Quantization != Quantization.Q8 || !stored.Contains((byte)0x80));
 
     /// <summary>

@@ -6,7 +6,7 @@ namespace AkkaKv.Network.Io;
 /// <summary>Socket I/O through <see cref="SocketAsyncEventArgs"/>, on every system. A pending receive holds its buffer.</summary>
 internal sealed class AsyncEventArgsSocketIo : SocketIo
 {
-    /// <summary>Segments handed to one send; the kernel takes no more than 1,024 at a time.</summary>
+    /// <summary>The maximum number of buffer segments in one send; the kernel accepts no more than 1,024 at a time.</summary>
     private const int SegmentsMax = 64;
 
     private readonly Socket _socket;

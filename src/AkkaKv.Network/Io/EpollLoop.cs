@@ -43,7 +43,7 @@ public sealed unsafe class EpollLoop
         Start(new EventRound(this));
     }
 
-    /// <summary>The number of loops, which is the number of .NET's socket threads. The executable sets that.</summary>
+    /// <summary>The number of epoll loops. It equals the number of .NET's own socket threads, which the server executable configures.</summary>
     internal static int Count =>
         int.TryParse(Environment.GetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"), NumberStyles.None, CultureInfo.InvariantCulture,
             out var given) && given > 0
@@ -170,7 +170,7 @@ public sealed unsafe class EpollLoop
         /// <summary>The actions to run after all events have been delivered.</summary>
         public Queue<Action> AtEnd { get; } = new();
 
-        /// <summary>Takes over the undelivered events of <paramref name="other"/>. Called on the other's thread, before this round runs.</summary>
+        /// <summary>Takes over the undelivered epoll events of <paramref name="other"/>. Called on the thread that fetched them, before the new thread starts delivering events.</summary>
         public void TakeOver(EventRound other)
         {
             Volatile.Write(ref Loop._awakeSince, Environment.TickCount64);
@@ -199,7 +199,7 @@ public sealed unsafe class EpollLoop
                     Volatile.Read(ref Loop._owners)[descriptor]?.OnEvents(Unsafe.ReadUnaligned<uint>(current));
                 }
 
-                // Actions that these actions queue wait until after the next poll, so that new socket events are handled first.
+                // Any action queued while the deferred actions run waits until after the next poll, so that new socket events are handled first.
                 for (var left = AtEnd.Count; left > 0 && !IsRelieved; left--)
                 {
                     AtEnd.Dequeue()();

@@ -15,7 +15,7 @@ internal abstract class SocketIo
     /// <summary>The result of a receive that finds nothing: the connection has to <see cref="TryWait"/>.</summary>
     public const int Nothing = -3;
 
-    /// <summary>The result of an operation that can never succeed again.</summary>
+    /// <summary>The result code of a send or receive on a socket that has failed permanently.</summary>
     public const int Failed = -2;
 
     /// <summary>
@@ -36,13 +36,10 @@ internal abstract class SocketIo
     public static SocketIo Over(Socket socket, ISocketIoOwner owner, bool isOutgoing, int? thread = null) =>
         LinuxCalls.AreSupported && !IsPortable && !isOutgoing ? new EpollIo(socket, owner, thread) : new AsyncEventArgsSocketIo(socket, owner);
 
-    /// <summary>
-    /// Whether everything that has arrived is received, so that the connection has to <see cref="TryWait"/> before it receives again. Always false where a
-    /// receive itself waits.
-    /// </summary>
+    /// <summary>Whether all available input has been read from the socket, so that the connection must call <see cref="TryWait"/> before it receives again. Always false in implementations whose receive waits for input itself.</summary>
     public abstract bool IsDrained { get; }
 
-    /// <summary>Whether a connection that waits needs no buffer to receive into.</summary>
+    /// <summary>Whether a connection can wait for input without holding a receive buffer.</summary>
     public abstract bool WaitsWithoutBuffer { get; }
 
     /// <summary>

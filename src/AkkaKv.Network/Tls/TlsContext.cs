@@ -10,7 +10,7 @@ namespace AkkaKv.Network.Tls;
 /// </summary>
 public sealed class TlsContext
 {
-    /// <summary>The purpose "TLS server" of a certificate.</summary>
+    /// <summary>The extended key usage OID that marks a certificate as valid for TLS server authentication.</summary>
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 
     private readonly Lock _changing = new();
@@ -26,9 +26,7 @@ public sealed class TlsContext
     /// <summary>Whether a certificate or key file is a pipe. Reading a pipe again would find nothing, or block.</summary>
     public bool HasPipe => _state.HasPipe;
 
-    /// <summary>
-    /// The certificate that clients see, the separate one for outgoing links, and the authority that expires first; null where there is none.
-    /// </summary>
+    /// <summary>The server certificate, the separate client certificate for outgoing connections, and the CA certificate that expires first. Each is null if there is none.</summary>
     public (X509Certificate2? Server, X509Certificate2? Client, X509Certificate2? Authority) Certificates
     {
         get
@@ -73,9 +71,7 @@ public sealed class TlsContext
         SettingsChanged?.Invoke();
     }
 
-    /// <summary>
-    /// Takes new contents of the same files. Returns false if they hold the same certificates, or a <see cref="Change"/> has come since they were read.
-    /// </summary>
+    /// <summary>Applies new contents of the configured certificate and key files. Returns false if the certificates are unchanged, or if <see cref="Change"/> was called since the files were read.</summary>
     /// <param name="readFor">The <see cref="Settings"/> from before the files were read.</param>
     /// <param name="files">The new contents of the certificate and key files.</param>
     /// <param name="now">The time at which new certificates must be valid.</param>
@@ -100,7 +96,7 @@ public sealed class TlsContext
         }
     }
 
-    /// <summary>Whether a process with the same authorities would accept this one's certificate.</summary>
+    /// <summary>Whether this process's certificate would be accepted by a peer that trusts the same certificate authorities.</summary>
     public bool TrustsOwnCertificate()
     {
         var credentials = _state.Credentials;

@@ -1,6 +1,6 @@
 namespace AkkaKv.Network.Tls;
 
-/// <summary>The source of certificates and keys: the disk, or contents that have been read from it. Both functions throw as file operations do.</summary>
+/// <summary>Supplies TLS certificate and key files, either from the disk or from contents read earlier. Its functions throw the same exceptions as file operations.</summary>
 /// <param name="ReadText">Returns the text of a file.</param>
-/// <param name="List">Returns the files of the authorities' directory.</param>
+/// <param name="List">Lists the files in the directory of trusted CA certificates.</param>
 public sealed record TlsFiles(Func<string, string> ReadText, Func<string, IEnumerable<string>> List);

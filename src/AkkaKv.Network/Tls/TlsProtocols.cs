@@ -71,7 +71,7 @@ internal static class TlsProtocols
             ? suite
             : throw new TlsFailure(setting, $"'{given}' is not the name of a cipher; groups and exclusions (HIGH, !aNULL) are not understood");
 
-    /// <summary>ECDHE-RSA-AES128-GCM-SHA256 is TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256; without a key exchange it is RSA's; without a mode it is CBC.</summary>
+    /// <summary>Translate an OpenSSL cipher name to its standard name: ECDHE-RSA-AES128-GCM-SHA256 becomes TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256. The key exchange defaults to RSA, and the mode to CBC.</summary>
     private static string StandardName(string name)
     {
         if (name.StartsWith("TLS_", StringComparison.Ordinal))

@@ -16,7 +16,7 @@ public enum TlsClientAuth
 /// <summary>Certificates and rules of TLS, for all ports and links of the process: <c>akkakv.tls</c>. Files are PEM.</summary>
 public sealed record TlsSettings
 {
-    /// <summary>The certificate that this process shows, with the intermediate ones behind it; empty: none.</summary>
+    /// <summary>The file with the certificate that this process presents, followed by its intermediate certificates; empty if there is none.</summary>
     public string CertFile { get; init; } = "";
 
     /// <summary>The private key file of <see cref="CertFile"/>.</summary>
@@ -55,10 +55,10 @@ public sealed record TlsSettings
     /// <summary>The allowed TLS versions, as Redis writes them: "TLSv1.2 TLSv1.3"; empty: both.</summary>
     public string Protocols { get; init; } = "";
 
-    /// <summary>Ciphers of TLS 1.2, names of OpenSSL with colons between them; empty: the system's.</summary>
+    /// <summary>The allowed TLS 1.2 ciphers, as colon-separated OpenSSL names. If empty, the system's defaults apply.</summary>
     public string Ciphers { get; init; } = "";
 
-    /// <summary>Cipher suites of TLS 1.3, with colons between them; empty: the system's.</summary>
+    /// <summary>The allowed TLS 1.3 cipher suites, separated by colons. If empty, the system's defaults apply.</summary>
     public string CipherSuites { get; init; } = "";
 
     /// <summary>Whether a returning client may resume its session and skip the full handshake.</summary>

@@ -41,7 +41,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
         _replication.Start();
         _parts.Settings.Start();
 
-        // In a cluster, keep expired keys: it is not known yet which keys belong to an import.
+        // In a cluster, keep expired keys for now, because it is not yet known which keys belong to slots being imported from another shard.
         _parts.Startup.Begin(dropExpired: !_replication.IsReplica && _engine.Cluster is null && !_engine.Settings.ImportMode);
         _parts.Role.ShowLoading();
         _parts.Settings.StartCron();

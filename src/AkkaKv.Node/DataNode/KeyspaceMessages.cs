@@ -32,7 +32,7 @@ internal sealed record PrepareStopResult(string? Unsaved);
 /// <param name="IsByOperator">
 /// Whether an operator requested the release of the shard assignment. Otherwise a sentinel did, which may not know yet that the shard has received slots.
 /// </param>
-/// <param name="Master">In a shard without a quorum: the master that can do without this replica.</param>
+/// <param name="Master">The master that no longer needs this replica. It is set only in a shard without a write quorum.</param>
 internal sealed record ReleaseAssignment(bool IsByOperator, ShardNode? Master = null);
 
 /// <summary>The answer to <see cref="ReleaseAssignment"/>.</summary>

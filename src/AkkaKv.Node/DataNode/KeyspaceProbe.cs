@@ -8,9 +8,7 @@ namespace AkkaKv.Node.DataNode;
 /// </summary>
 internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeyspaceWork, IThreadPoolWorkItem
 {
-    /// <summary>
-    /// How many checks may find that the keyspace has handled no new message before a probe is sent. By default the cron runs once for every two checks.
-    /// </summary>
+    /// <summary>After this many checks in which the keyspace actor has handled no new message, a probe message is sent to measure its delay. By default the keyspace's periodic timer fires once for every two checks.</summary>
     private const int QuietChecksMax = 2;
 
     private KeyspaceWorkContext? _turn;

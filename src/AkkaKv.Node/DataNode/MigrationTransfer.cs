@@ -54,10 +54,7 @@ internal static class MigrationTransfer
         && retry.Replies.All(index => IsError(first.Replies[index]))
         && retry.Replies.Any(index => first.Replies[index].StartsWith("-ERR Bad data format", StringComparison.Ordinal));
 
-    /// <summary>
-    /// Merges the retry's replies for the hashes into the first replies. A hash keeps its first error, and so is not deleted here, unless the retry stored it
-    /// or got BUSYKEY.
-    /// </summary>
+    /// <summary>Merges the replies from resending hash keys in Valkey's format into the replies of MIGRATE's first attempt. A hash key keeps its first error, and so is not deleted locally, unless the retry stored it or got BUSYKEY.</summary>
     private static MigrationResult Merge(ValkeyMigrationRetry retry, MigrationResult first, MigrationResult second, int preliminaries)
     {
         if (second.Replies.Take(preliminaries).Any(IsError))
@@ -84,7 +81,7 @@ internal static class MigrationTransfer
         { Stage: RespCallStage.Answered } => new(Lines(outcome), MigrationFailure.None),
         { Stage: RespCallStage.Receiving } => new(Lines(outcome), MigrationFailure.Reading),
 
-        // Redis notices a refused connection only when it writes.
+        // Report a refused connection as a write error, because Redis's MIGRATE notices the refusal only when it writes.
         { Stage: RespCallStage.Sending }
             or
         {

@@ -18,7 +18,7 @@ namespace AkkaKv.Node.Durability;
 /// <param name="boot">
 /// The machine's boot id. If it is empty, a node that was killed counts towards a majority again only when a master has readmitted it.
 /// </param>
-/// <param name="text">Builds the log messages.</param>
+/// <param name="text">Builds the log messages about the node's quorum member state.</param>
 /// <param name="log">The log for messages about the node's quorum member state.</param>
 internal sealed class MemberStateJournal(
     QuorumMemberState standing, ReplicationHistory history, QuorumFile file, string boot, MemberStateMessages text, ILog log)
@@ -35,7 +35,7 @@ internal sealed class MemberStateJournal(
     private MemberStateAtEpoch? _current;
     private ReplicationId _currentId;
 
-    /// <summary>The offset at which the append-only file contains the current replication id and the master's latest epoch announcement.</summary>
+    /// <summary>The replication offset from which the append-only file contains both the current replication id and the master's latest epoch announcement.</summary>
     private long _settlesAt;
     private DurabilityLevel _keptBy;
     private long _keptUntil;
@@ -61,10 +61,7 @@ internal sealed class MemberStateJournal(
     /// <summary>Whether quorum.json is no longer true and cannot be replaced.</summary>
     public bool IsBlocked => _isBlocked;
 
-    /// <summary>
-    /// Whether a replica may confirm the stream. A replica that is shutting down may not: it still applies the stream, but its files no longer grow. Safe from
-    /// any thread.
-    /// </summary>
+    /// <summary>Whether this replica may acknowledge replication offsets to its master. It may not while shutting down, because it still applies the stream but no longer writes it to its files. Safe from any thread.</summary>
     public bool MayConfirm => !_isBlocked && !_hasEnded;
 
     /// <summary>Whether quorum.json was written since this machine started.</summary>
@@ -126,7 +123,7 @@ internal sealed class MemberStateJournal(
     /// <param name="by">The durability level of the writes that the node confirms from now on.</param>
     public void SetKept(long? offset, DurabilityLevel by)
     {
-        // A master that still waits to learn its role has no replication stream. It confirms no writes, and its files stay as they were loaded.
+        // A master that is still waiting to learn its role has no replication stream. It acknowledges no writes, and its data files stay as they were loaded.
         if (_current is null || !history.Buffer.IsActive)
         {
             return;

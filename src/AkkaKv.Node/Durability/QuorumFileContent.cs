@@ -1,8 +1,6 @@
 namespace AkkaKv.Node.Durability;
 
-/// <summary>
-/// The content of quorum.json: which history a node's data belong to, and what must be true at its next start for it to have every write that it confirmed.
-/// </summary>
+/// <summary>The content of quorum.json. It records the replication history of the node's data, and the conditions under which the restarted node can be sure that it still has every write it acknowledged.</summary>
 /// <remarks>
 /// <see cref="Earlier"/> and <see cref="KeptUntil"/> are optional: older releases neither write nor read them, so the format number is the same.
 /// </remarks>

@@ -70,7 +70,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>Whether this replica may confirm the stream to its master. Safe from any thread.</summary>
     public bool MayConfirm => _journal is not { MayConfirm: false };
 
-    /// <summary>The error for clients of a master that has its lease and still may not serve.</summary>
+    /// <summary>The error returned to clients when the master holds its lease but is still not allowed to serve.</summary>
     public byte[] Refusal => IsBlocked ? QuorumAccessState.NotRecorded : QuorumAccessState.NoCertainty;
 
     /// <summary>Whether this master may append to its replication stream.</summary>
@@ -97,7 +97,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>How long a reply waits for a majority.</summary>
     public TimeSpan ReplyTimeout { get; set; }
 
-    /// <summary>The epoch to request: one that no earlier master has had, as far as this node knows. 0 without a quorum.</summary>
+    /// <summary>The epoch to request with the master's lease: one that no earlier master has had, as far as this node knows. It is 0 if the shard has no quorum.</summary>
     public long NextEpoch => IsOn ? MemberState.Epoch + 1 : 0;
 
     /// <summary>The member state reported to the sentinels; null without a quorum.</summary>
@@ -221,7 +221,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     }
 
     /// <summary>Decides whether this master may write, given its lease and the state of the quorum.</summary>
-    /// <param name="byLease">The write right according to the lease alone.</param>
+    /// <param name="byLease">The master's permission to write, judged by its lease alone and ignoring the quorum.</param>
     /// <param name="isReady">Whether the node has its data, and is known to be the master.</param>
     /// <param name="dropReplicas">Disconnects the replicas. Those that attached before this lease must reconnect.</param>
     public MasterWritePermission GetWriteRight(MasterWritePermission byLease, bool isReady, Action dropReplicas)

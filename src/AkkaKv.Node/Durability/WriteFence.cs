@@ -18,7 +18,7 @@ internal sealed class WriteFence(IClock clock)
     private long _refusesFrom = long.MaxValue;
     private long _slotMapNeeded;
 
-    // A lease granted before the sentinels accepted a newer slot map stays valid until it expires: the new owner of a slot waits for that.
+    // A lease granted before the sentinels accepted a newer slot map stays valid until it expires, because a slot's new owner waits for that expiry.
     private long _formerHeldUntil = long.MinValue;
     private long _formerSlotMapNeeded;
     private long _slotMapKnown;
@@ -65,9 +65,7 @@ internal sealed class WriteFence(IClock clock)
         set => Volatile.Write(ref _clusterId, value);
     }
 
-    /// <summary>
-    /// The lease and its term as the last lease actor left them. The next lease actor continues with the same epoch when the node has rejoined the cluster.
-    /// </summary>
+    /// <summary>The master's lease and term, saved when the lease actor stops. After the node has rejoined the cluster, the new lease actor uses them to continue with the same epoch.</summary>
     public (int Term, WriteLease? Lease) KeptLease { get; set; }
 
     /// <summary>How many sentinels currently grant the lease, for INFO.</summary>

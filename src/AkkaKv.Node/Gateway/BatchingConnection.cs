@@ -66,7 +66,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         var status = _parser.Parse(Buffer, InputStart, InputEnd, Batch, out var consumed);
         InputStart = consumed;
 
-        // A request that is too large without a login is parsed again after this batch, which may log the client in even if the batch is empty.
+        // If a request exceeds the size limit for unauthenticated clients, it is parsed again after this batch has run. Even an empty batch may log the client in.
         HasInputLeft = status == ParseStatus.Error && _parser.IsErrorOfUnauthenticated && (Batch.Count > 0 || (_isFirstBatch && CertifiedNames.Count > 0));
         ProtocolError = status == ParseStatus.Error && !HasInputLeft ? _parser.ErrorMessage : null;
         if (Batch.Count == 0 && ProtocolError is null && !HasInputLeft)
@@ -205,7 +205,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
             return false;
         }
 
-        // Closing the connection drops the large value, but the closing thread may have checked before the value was set.
+        // Closing the connection frees the large argument's buffer, but the closing thread may have looked for the buffer before it was assigned here.
         if (!IsClosed)
         {
             return true;

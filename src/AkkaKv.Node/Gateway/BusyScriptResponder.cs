@@ -69,10 +69,7 @@ public sealed class BusyScriptResponder(IClock clock)
         }
     }
 
-    /// <summary>
-    /// Whether the session has a reply that was written during the script's own keyspace message, such as to a blocking pop, and must wait for the disk or a
-    /// majority. The disk and the replicas get that message's writes only when it has been handled, so the client must wait until then.
-    /// </summary>
+    /// <summary>Whether the session has a reply, such as to a blocking pop, that was produced in the same keyspace message as the running script and must wait for durability. That message's writes reach the disk and the replicas only after the message has been handled, so the client must wait until then.</summary>
     private static bool HasUnsafeOutput(ClientSession session, KeyspaceWorkContext turn) =>
         session.Output.Length > 0
             && (turn.Commits.Quorum is { HoldsReplies: true } || (turn.Commits.Stream is { } stream && stream.HoldsReplies(isAfterWrite: true)));

@@ -49,7 +49,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     /// <summary>The address shown for both ends of a Unix socket connection, <c>path:0</c>; null for TCP.</summary>
     public string? UnixAddress { get; init; }
 
-    /// <summary>The condition that the running batch's replies wait for.</summary>
+    /// <summary>The durability condition that must hold before the replies of the running request batch are sent.</summary>
     public ReplyWaitCondition NextReply { get; set; }
 
     /// <summary>Raised on the sending thread when the send queue becomes empty, so that a stream can queue its next part.</summary>

@@ -2,10 +2,7 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>
-/// The connections whose replies have passed all checks and are queued to be sent at the end of the <see cref="RequestBatchGroup"/>. They are sent earlier
-/// before any other client output and before the engine closes a connection, so the order on the wire is the order of execution. Used by the keyspace.
-/// </summary>
+/// <summary>Holds the connections whose replies are ready but deferred until the whole <see cref="RequestBatchGroup"/> has run. Deferred replies are flushed before any other client output and before the engine closes a connection, so that they go out in execution order. Used by the keyspace actor.</summary>
 internal sealed class DeferredReplies
 {
     /// <summary>The most output that is deferred. Longer output is sent at once, while it is still in the CPU caches.</summary>
@@ -22,7 +19,7 @@ internal sealed class DeferredReplies
     /// </summary>
     public void Add(ClientConnection connection, bool needsLease) => _unsent.Enqueue((connection, needsLease));
 
-    /// <summary>Sends all deferred replies. Safe inside a command.</summary>
+    /// <summary>Sends all deferred replies. It is safe to call this while a command is executing.</summary>
     public void Send()
     {
         while (_unsent.TryDequeue(out var next))

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace AkkaKv.Node.Health;
 
-/// <summary>The state of a cluster or a shard. The numbers are those of the metrics, and the exit codes of <c>akkakv status</c>.</summary>
+/// <summary>The health of a cluster or a shard. The numeric values are used in the metrics and as the exit codes of <c>akkakv status</c>.</summary>
 public enum HealthLevel
 {
     /// <summary>The cluster or shard is serving, and can survive the next failure.</summary>
@@ -61,7 +61,7 @@ public sealed record ClusterStatus(
     }
 }
 
-/// <summary>A current problem and the advice for it. The command has one line for each affected process.</summary>
+/// <summary>A current health problem and advice on fixing it. The suggested shell command has one line for each affected process.</summary>
 public sealed record HealthProblem(string Kind, Severity Severity, string[] Shards, string Text, string Advice, string? Command)
 {
     /// <summary>The beginning of the problem's description, which names no process.</summary>

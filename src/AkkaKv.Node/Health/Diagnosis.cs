@@ -3,10 +3,7 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Node.Health;
 
-/// <summary>
-/// Turns facts into the status that the page, the cluster's metrics and <c>akkakv status</c> show. The worst problem sets the health, and missing information
-/// counts as a problem.
-/// </summary>
+/// <summary>Evaluates the reports of the nodes and sentinels into the cluster status shown by the status page, the metrics and <c>akkakv status</c>. The worst problem determines the health level, and missing information counts as a problem.</summary>
 internal static class Diagnosis
 {
     public static ClusterStatus Of(HealthCheckInput facts)

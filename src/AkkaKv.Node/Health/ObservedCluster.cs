@@ -5,7 +5,7 @@ namespace AkkaKv.Node.Health;
 /// <summary>The views of all sentinels, merged into one.</summary>
 internal sealed class ObservedCluster
 {
-    /// <summary>The longest silence of a peer that counts as up: twice the longest hello interval. <c>down-after</c> may be much longer.</summary>
+    /// <summary>How long another sentinel may be silent and still count as up: twice the longest interval between hello messages. The <c>down-after</c> setting may be much longer.</summary>
     private const long PeerSilenceMaxMs = 4_000;
 
     public ObservedCluster(HealthCheckInput facts)
@@ -39,7 +39,7 @@ internal sealed class ObservedCluster
         ? [.. Sentinels.Where(sentinel => sentinel.IsDeclared)]
         : [.. Sentinels.Where(sentinel => shard.Seen.Sentinels.Any(peer => KeyOf(peer) == sentinel.Process.Id))];
 
-    /// <summary>The number of running sentinels beyond what a failover needs, not counting those that <paramref name="isLost"/> selects.</summary>
+    /// <summary>How many more sentinels are running than a failover needs, assuming the loss of those that <paramref name="isLost"/> selects.</summary>
     public int CountSpareVotes(ObservedShard shard, Func<ObservedSentinel, bool>? isLost = null)
     {
         var voters = VotersOf(shard);
@@ -48,10 +48,7 @@ internal sealed class ObservedCluster
 
     private static string KeyOf(PeerOutlook peer) => peer.Id ?? peer.Address;
 
-    /// <summary>
-    /// Picks the median of the sentinel views that have the newest master, or the worse of two views, so that one isolated sentinel does not make a shard look
-    /// dead.
-    /// </summary>
+    /// <summary>Chooses which sentinel's view of a shard to report. Among the views with the newest master it takes the median by health (of two views, the worse), so that one isolated sentinel does not make the shard look dead.</summary>
     private ObservedShard Choose(IEnumerable<MasterOutlook> views)
     {
         var ranked = views.GroupBy(view => view.Epoch).MaxBy(group => group.Key)!.Select(view => new ObservedShard(view))

@@ -15,7 +15,7 @@ internal sealed class ObservedShard
         Master = nodes.Find(node => node.IsMaster) ?? new ObservedNode(new InstanceOutlook(seen.Address, IsMaster: true, "down", 0));
         _attached = [.. ObservedNode.ReplicasIn(Master.Info)];
 
-        // A replica that has moved to another shard stays listed here briefly, and reports its new shard's quorum.
+        // A replica that has moved to another shard is briefly still listed under its old shard, but reports its new shard's quorum.
         Members = nodes.Where(node => node.Quorum is not null)
             .MaxBy(node => (node.IsMaster || node.Quorum!.Members.Contains(Master.MemberName), node.Quorum!.Epoch, node.IsMaster))?.Quorum!.Members ?? [];
 

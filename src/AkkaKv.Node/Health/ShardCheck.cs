@@ -18,7 +18,7 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
         from finding in new[] { FindOutage() ?? FindWeakness(), FindFailedElections(), FindMissingQuorum() }.OfType<HealthFinding>()
         select finding with { Shard = shard.Name, Subject = finding.Subject is { } detail ? $"{shard.Name} ({detail})" : shard.Name };
 
-    /// <summary>The first reason why clients are refused. Causes are checked before their consequences.</summary>
+    /// <summary>Finds the most fundamental reason why the shard refuses clients, by checking root causes before their consequences.</summary>
     private HealthFinding? FindOutage()
     {
         if (Master.Seen.RefusesLogin)

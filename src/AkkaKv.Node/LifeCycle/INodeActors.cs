@@ -24,7 +24,7 @@ internal interface INodeActors
     /// <summary>Waits until the node's data are loaded, if the node has the data role.</summary>
     void AwaitData(Action loaded, Action<Exception> failed);
 
-    /// <summary>Starts the warm-up work that had to wait for the data.</summary>
+    /// <summary>Starts the warm-up tasks that were postponed until the node's data were loaded.</summary>
     void WarmUp();
 
     /// <summary>Waits until the sentinels allow the node to stop. The wait takes time only if the sentinels assign the shards.</summary>

@@ -74,7 +74,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
             return;
         }
 
-        // A drain cannot be undone, so it does not begin while the stop may still be refused.
+        // Draining the router's client connections cannot be undone, so it does not begin while the node may still refuse to stop.
         var isCutShort = _state == NodeState.Saving && timeout > DrainAfterSaveMax;
         Enter(NodeState.Draining);
         Wait(isCutShort ? DrainAfterSaveMax : timeout, StopData);
@@ -143,7 +143,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
         Enter(NodeState.Leaving);
         parts.AskToLeave(verdict =>
         {
-            // The keyspace has given up its shard, so record that even if a forced stop has meanwhile replaced the stop that the signal began.
+            // The node has given up its shard. Record that even if the graceful stop begun by a signal has since become a forced stop.
             if (verdict == NodeStopDecision.GoAndRelease)
             {
                 _outcome = _outcome with { AssignmentChange = new AssignmentChange(null) };

@@ -28,7 +28,7 @@ public enum NodeState
     /// <summary>The node serves clients.</summary>
     Serving,
 
-    /// <summary>After a signal, the node waits until other nodes have any data that only its shard holds.</summary>
+    /// <summary>After a stop signal, the node waits until any data held only by its shard have been moved to other nodes.</summary>
     Leaving,
 
     /// <summary>After a signal, a master lets a replica take over.</summary>
@@ -40,7 +40,7 @@ public enum NodeState
     /// <summary>The stop can no longer be refused. The router answers pending requests and closes its client connections.</summary>
     Draining,
 
-    /// <summary>A master that still has a successor lets it take over.</summary>
+    /// <summary>During a stop that can no longer be refused, a node that is still master hands its role to a replica, if it has a suitable one.</summary>
     FinalHandover,
 
     /// <summary>The data are saved while everything else still runs, so that replicas receive the end of the stream.</summary>

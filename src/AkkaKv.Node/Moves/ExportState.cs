@@ -22,9 +22,7 @@ internal sealed class ExportState(long startedAt)
     /// <summary>Decides when the slot move is retried, and when it is abandoned.</summary>
     public MoveProgress Progress { get; } = new(startedAt);
 
-    /// <summary>
-    /// The move's outcome. During <see cref="Cancelling"/>, the outcome it will have unless the sentinels have completed it. Null before that.
-    /// </summary>
+    /// <summary>The slot move's outcome, or null while it is undecided. During <see cref="Cancelling"/> it is provisional, because the sentinels may already have completed the move.</summary>
     public MoveOutcome? Outcome { get; private set; }
 
     /// <summary>The last problem that the move ran into; empty if there was none.</summary>

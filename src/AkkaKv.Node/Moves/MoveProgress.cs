@@ -1,7 +1,7 @@
 namespace AkkaKv.Node.Moves;
 
 /// <summary>Decides when a move is retried and when it is abandoned. An attempt that gets no further than an earlier one does not count as progress.</summary>
-/// <remarks>All times of a slot move's progress are monotonic milliseconds.</remarks>
+/// <remarks>All timestamps used to track a slot move's progress are milliseconds of the monotonic clock.</remarks>
 /// <param name="startedAt">When the slot move began, in monotonic milliseconds.</param>
 internal sealed class MoveProgress(long startedAt)
 {

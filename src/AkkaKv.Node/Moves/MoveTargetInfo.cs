@@ -19,7 +19,7 @@ internal sealed record MoveTargetInfo(long? RoomBytes, bool HasQuorum)
             }
         }
 
-        // A cache is always full, and makes room by evicting its own keys.
+        // A target that is used as a cache is normally full, but can make room by evicting its own keys.
         var evictable = (long)(Number("used_memory_dataset") * EvictableShare(fields));
         var used = Math.Max(0, Number("used_memory") - Number("mem_not_counted_for_evict") - evictable);
         return new MoveTargetInfo(Number("maxmemory") is var limit and > 0 ? Math.Max(0, limit - used) : null, fields.ContainsKey("quorum_standing"));

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Moves;
 /// <param name="move">Begins to move slots to a shard.</param>
 internal sealed class RebalanceSource(SlotMoveServices host, Action<IReadOnlyList<SlotRange>, string> move)
 {
-    /// <summary>The minimum time for which commands are counted per slot.</summary>
+    /// <summary>The minimum period over which commands are counted per hash slot, to measure each slot's load before choosing slots to move.</summary>
     private const long SurveyMs = 2_000;
 
     /// <summary>How long the sentinels skip a shard that found no slots to move.</summary>

@@ -126,18 +126,18 @@ internal sealed class SlotMover
         }
     }
 
-    /// <summary>Cancels all moves that the sentinels are not yet deciding.</summary>
+    /// <summary>Cancels all slot moves, except those that the sentinels have already been asked to complete.</summary>
     public void Cancel()
     {
         _waiting.Clear();
         Current?.Cancel();
     }
 
-    /// <summary>Cancels one slot move. Returns false if the move is over, or the sentinels are deciding it.</summary>
+    /// <summary>Cancels one slot move. Returns false if the move is over, or the sentinels have already been asked to complete it.</summary>
     public bool Cancel(SlotMove move) =>
         _waiting.RemoveAll(waiting => waiting.Move == move) > 0 || (Current is { } current && current.Move == move && current.Cancel());
 
-    /// <summary>Cancels the move of one slot, unless the sentinels are deciding it. The move restarts with its other slots.</summary>
+    /// <summary>Cancels the move of one slot, unless the sentinels have already been asked to complete it. Any other slots of the same move are restarted as a new move.</summary>
     public void Cancel(int slot)
     {
         if (Current is { } current && current.Move.Has(slot) && current.Cancel())

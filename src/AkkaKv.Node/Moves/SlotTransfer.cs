@@ -19,7 +19,7 @@ internal sealed class SlotTransfer
 {
     private const long FindTargetAgainAfterMs = 100;
 
-    /// <summary>Routers get this much notice before the handover, so that they keep each request until it is answered.</summary>
+    /// <summary>How long before the moving slots change owner the routers are notified, so that they keep a copy of each request until it is answered.</summary>
     private const long NoticeMs = 400;
 
     private readonly SlotMoveServices _host;
@@ -82,7 +82,7 @@ internal sealed class SlotTransfer
             return false;
         }
 
-        // Requests that wait for the move cannot be executed inside the operator's command.
+        // Requests that were held for the slot move cannot be executed from inside the operator's cancel command.
         _isCancelWanted = true;
         _pacer.TickAfter(0);
         return true;

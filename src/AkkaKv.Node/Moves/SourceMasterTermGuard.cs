@@ -4,7 +4,7 @@ namespace AkkaKv.Node.Moves;
 /// Ties a slot move to the source master's term. Only a serving master is known to have every acknowledged write, and only within one term is it certain that
 /// no other master has accepted writes since the copy began.
 /// </summary>
-/// <remarks>The times that a slot move's term check uses are monotonic milliseconds.</remarks>
+/// <remarks>All timestamps passed to this class are milliseconds of the monotonic clock.</remarks>
 internal sealed class SourceMasterTermGuard
 {
     /// <summary>How long a move waits for its master to serve again. A lease that lapses on a busy machine is renewed sooner.</summary>

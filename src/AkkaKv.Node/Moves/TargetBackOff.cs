@@ -3,7 +3,7 @@ namespace AkkaKv.Node.Moves;
 /// <summary>
 /// Delays automatic moves to a shard after a move to it has failed, doubling the delay with each failure. Moves requested by an operator are not delayed.
 /// </summary>
-/// <remarks>The times of the delays between automatic slot moves are monotonic milliseconds.</remarks>
+/// <remarks>All timestamps used to delay automatic slot moves are milliseconds of the monotonic clock.</remarks>
 internal sealed class TargetBackOff
 {
     private const long DelayMinMs = 5_000;

@@ -14,7 +14,7 @@ internal sealed class TransferAttempt
     private const long StartAgainAfterMs = 10;
     private const long SnapshotAgainAfterMs = 100;
 
-    /// <summary>How long the target's replica gets to catch up before writers are held again to wait for that replica.</summary>
+    /// <summary>During a slot move, how long the target's replica may catch up before client writes are paused again to wait for it.</summary>
     private const long ReplicaRestMs = 1_000;
 
     /// <summary>How long the target gets to catch up before writers are throttled, so that the slot move ends however fast the writers are.</summary>
@@ -203,7 +203,7 @@ internal sealed class TransferAttempt
         Enter(Copying);
         _pacer.RequestTurn();
 
-        // Resumes a CLUSTER SETSLOT that waits for the checks.
+        // Resume any CLUSTER SETSLOT command that is waiting for the checks of the slot move's target to finish.
         _host.Engine.Slots.SetOwnMove(_move, _host.NowMs);
     }
 

@@ -46,7 +46,7 @@ public sealed record SentinelReport(string Info, IReadOnlyList<MasterReport> Mas
     /// <summary>Which shard has which slots; null where there are no shards.</summary>
     public SlotMap? Slots { get; init; }
 
-    /// <summary>The part of the sentinel's view that does not concern masters.</summary>
+    /// <summary>The sentinel's view of the cluster, apart from the masters that it watches.</summary>
     public SentinelOutlook Process { get; init; } = new([], []);
 }
 

@@ -20,9 +20,7 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
 
     private static readonly ProcessOutlook Nobody = new("", "", "", "");
 
-    /// <summary>
-    /// The sentinel that this view comes from. Earlier releases omit all non-positional properties in this file, so their sentinel id is empty.
-    /// </summary>
+    /// <summary>The sentinel that this view of the cluster comes from. Its id is empty if that sentinel runs an earlier release, because those send only the positional properties of these records.</summary>
     public ProcessOutlook Self { get; init => field = value ?? Nobody; } = Nobody;
 
     /// <summary>The sentinel's current time.</summary>

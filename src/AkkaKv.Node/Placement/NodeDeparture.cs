@@ -59,7 +59,7 @@ internal sealed class NodeDeparture(
         _asker = null;
     }
 
-    /// <summary>Answers a stopping data node that gets no answer from the sentinels, and asks whether a shard remains that could take its slots.</summary>
+    /// <summary>Answers another data node that is stopping and cannot get an answer from the sentinels. That node wants to know whether any shard remains that could take its slots.</summary>
     public void OnAskedByDataNode(LeavePermissionRequest asked, IMailbox asker)
     {
         if (_wait is null && asked.ShardName != settings.Replication.MasterName)
@@ -82,7 +82,7 @@ internal sealed class NodeDeparture(
         wait.HearSentinel(Now);
         if (verdict == NodeStopDecision.GoAndRelease)
         {
-            // The keyspace must confirm that nothing is lost; ShardAssignment gets its answer.
+            // The keyspace must confirm that leaving the shard loses no data; its answer goes to ShardAssignment.
             keyspace.Post(new ReleaseAssignment(IsByOperator: false));
         }
         else if (verdict != NodeStopDecision.Stay)

@@ -75,7 +75,7 @@ internal sealed class AttachedReplicas
     /// <summary>The full resynchronisations that are under way or waited for.</summary>
     public FullSyncCoordinator FullSyncs { get; }
 
-    /// <summary>The full resynchronisations of observers. They get separate snapshots, so that a slow observer delays no replica.</summary>
+    /// <summary>The full resynchronisations of observers, which are clients that read the replication stream without counting as replicas. They get separate snapshots, so that a slow observer delays no replica.</summary>
     public FullSyncCoordinator ObserverSyncs { get; }
 
     /// <summary>Whether an observer of the replication stream has ever attached.</summary>
@@ -96,7 +96,7 @@ internal sealed class AttachedReplicas
     /// <summary>The number of partial resynchronisations that were requested and refused.</summary>
     public long RefusedPartialSyncs { get; private set; }
 
-    /// <summary>The members of the quorum at the end of the stream; empty without a quorum.</summary>
+    /// <summary>The quorum members most recently announced in the replication stream; empty if the shard has no quorum.</summary>
     public IReadOnlyList<string> QuorumMembers => _quorum?.MemberState.Members ?? [];
 
     private long Now => _context.MonotonicMs;
@@ -310,10 +310,7 @@ internal sealed class AttachedReplicas
         Wake(observers: false);
     }
 
-    /// <summary>
-    /// Wakes the observers of the replication stream when due. They need the stream only at a checkpoint. In between it is sent in large chunks, which spares
-    /// the master a send after each keyspace message.
-    /// </summary>
+    /// <summary>Wakes the senders for observers (stream readers that are not replicas) when due. Observers need the replication stream only at a backup checkpoint, so in between it is sent in large chunks, which spares the master a send after each keyspace message.</summary>
     public void WakeObservers()
     {
         _observersWoken = (_history.Offset, Now);
@@ -422,7 +419,7 @@ internal sealed class AttachedReplicas
         return $"{Address(handshake, (IReplicaConnection)session.Host)}:{handshake.ListeningPort}";
     }
 
-    /// <summary>The name of the actor that serves a replica. The zone of a link-local IPv6 address begins with a sign that names may not contain.</summary>
+    /// <summary>Builds the name of the actor that serves a replica. A link-local IPv6 address contains a percent sign before its zone, which is not allowed in actor names.</summary>
     internal static string ActorName(IPEndPoint replica, long number) => $"replica-{replica.Address}:{replica.Port}-{number}".Replace('%', '-');
 
     private static string Address(ReplicaHandshake handshake, IReplicaConnection connection) =>

@@ -39,7 +39,7 @@ internal sealed class FollowedMaster
         _upstream = context.Actors.StartUpstream(shell => new UpstreamClient(this, access, traffic, context, shell));
     }
 
-    /// <summary>Raised when the node that was asked to take over has done so (true), or refuses.</summary>
+    /// <summary>Raised when the target of a planned failover answers: with true if it has taken over, and false if it refuses.</summary>
     public event Action<bool>? FailoverAnswered;
 
     /// <summary>Executes the master's stream.</summary>

@@ -132,7 +132,7 @@ internal sealed class FullSyncCoordinator(
             return;
         }
 
-        // A replica that wants a filtered snapshot never shares it, so the first handshake decides.
+        // A filtered snapshot is never shared between replicas, so it is enough to read the filter from the first replica's handshake.
         var handshake = replicas.Find(numbers[0])?.Feed.Session.Handshake;
         var isForValkey = numbers.Any(number => replicas.Find(number)?.Feed.Dialect == Dialect.Valkey9);
         if (handshake is { ExcludesData: true })

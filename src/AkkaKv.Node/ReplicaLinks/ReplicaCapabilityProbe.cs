@@ -8,12 +8,7 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>Determines which commands and data types a replica understands.</summary>
-/// <remarks>
-/// AkkaKv and Valkey state it in their handshakes. Redis does not: 7.0 and 7.4 send the same handshake, and so do 8.0 and 8.8. So a Redis is probed on its own
-/// port with commands without arguments, which it rejects as unknown or as incomplete before it asks for a password. Only the host that has connected is
-/// probed, never an address that it has announced. A Redis that cannot be probed is assumed to be the oldest version with its handshake, because a refusal
-/// shows in both logs and a skipped command in neither.
-/// </remarks>
+/// <remarks>AkkaKv and Valkey replicas state their capabilities in the handshake. Redis does not: 7.0 and 7.4 send the same handshake, and so do 8.0 and 8.8. So a Redis replica is probed on its own port with argument-less commands, which it rejects as unknown or as incomplete before it asks for a password. Only the host that has connected is probed, never an address that it has announced. If probing fails, the oldest version with that handshake is assumed, because refusing a replica shows in both servers' logs, while a command that it skips shows in neither.</remarks>
 internal static class ReplicaCapabilityProbe
 {
     private const int FirstValkeyWithFieldExpiry = 9;
@@ -45,10 +40,7 @@ internal static class ReplicaCapabilityProbe
         _ => null,
     };
 
-    /// <summary>
-    /// The commands and data types assumed for a Redis that could not be probed. No version implies modules, so none are assumed. Only 8.8, if assumed, has
-    /// vector sets.
-    /// </summary>
+    /// <summary>The commands and data types assumed for a Redis replica that could not be probed. Modules are never assumed, because no Redis version guarantees them. Vector sets are assumed only if the replica is taken to be Redis 8.8.</summary>
     public static Dialect Guess(ReplicaHandshake handshake, bool assumeNewest)
     {
         if (assumeNewest)
@@ -94,10 +86,7 @@ internal static class ReplicaCapabilityProbe
             _ => null,
         };
 
-    /// <summary>
-    /// Whether a probe's reply shows that the server has a module command. A module may count the arguments itself; then the login or the role is checked
-    /// first, but only after the command was found.
-    /// </summary>
+    /// <summary>Whether the reply to a probe shows that the server has a module's command. A module may validate the argument count itself, in which case the reply is an authentication or role error; Redis gives those only for commands that exist.</summary>
     private static bool KnowsModuleCommand(ReadOnlySpan<byte> reply) => Knows(reply) ?? reply.StartsWith("-"u8);
 
     private static bool? Knows(ReadOnlySpan<byte> reply)

@@ -15,7 +15,7 @@ internal sealed class ReplicationRole(
     private bool _hasChanged;
     private bool _isReleased;
 
-    /// <summary>The data came from a file with a history, and it is not known yet whether this node is the master.</summary>
+    /// <summary>Whether the node has restored a replication id and offset from its data files, but does not know yet whether it is the master.</summary>
     private bool _isRestored;
 
     private bool IsReplica => master.IsFollowing;

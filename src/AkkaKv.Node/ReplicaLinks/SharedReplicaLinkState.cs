@@ -5,10 +5,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// The state of one attached replica that the keyspace and the replica's actor share. The actor uses the session, the keyspace releases the cursor, and both
-/// use the rest.
-/// </summary>
+/// <summary>The state of one attached replica, shared by the keyspace and the replica's actor. Only the actor uses the session, and the keyspace releases the replication stream cursor; both use the other members.</summary>
 internal sealed class SharedReplicaLinkState(long number, IReplicaConnection connection, ReplicaSession session, string endMark, TrafficCounters traffic)
 {
     private int _isAwake;

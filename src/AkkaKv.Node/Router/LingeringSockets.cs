@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Router;
 
-/// <summary>Finished connections of a draining router loop whose replies have not reached the client yet. Used inside the loop only.</summary>
+/// <summary>Keeps finished client connections open while a router shuts down, until their last replies have reached the client. Used only inside the router's event loop.</summary>
 /// <remarks>
 /// A client whose connection lingers does not know that the connection is ending, and may keep sending. A closed socket would answer with a reset, and drop the
 /// replies still in the kernel's buffer.

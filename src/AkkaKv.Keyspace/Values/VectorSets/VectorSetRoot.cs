@@ -4,17 +4,17 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>The value of a key that holds a vector set. Nothing points at it, so it may move.</summary>
+/// <summary>The top-level struct of a vector set, stored as the value of its key. Nothing points at this struct, so it may move in memory.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct VectorSetRoot
 {
-    /// <summary>The HNSW graph of the set's vectors. Each node's owner is the block of its element.</summary>
+    /// <summary>The HNSW graph of the set's vectors. Each graph node points back to the memory block of the element that it represents.</summary>
     public GraphRoot Graph;
 
-    /// <summary>The elements by name, all with the score 0: blocks whose key is the name and whose value is an <see cref="VectorSetElementData"/>.</summary>
+    /// <summary>The vector set's elements, sorted by name (all have the score 0). Each entry maps the name to a <see cref="VectorSetElementData"/>.</summary>
     public TreeRoot Names;
 
-    /// <summary>Bytes of native memory that the set takes beside the root.</summary>
+    /// <summary>The bytes of native memory that the vector set uses, not counting its top-level struct.</summary>
     public long Bytes;
 
     /// <summary>How many vectors were added or replaced; see <see cref="VectorSetView.Insertions"/>.</summary>
@@ -40,7 +40,7 @@ internal unsafe struct VectorSetRoot
     };
 }
 
-/// <summary>The data stored under an element's name.</summary>
+/// <summary>The data that a vector set stores for one element, under the element's name.</summary>
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 internal unsafe struct VectorSetElementData
 {

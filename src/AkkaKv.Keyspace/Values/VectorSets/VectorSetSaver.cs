@@ -24,7 +24,7 @@ internal static unsafe class VectorSetSaver
     /// <summary>In a saved vector set, the graph parameter M is stored in the bits above the quantization's byte.</summary>
     public const int MShift = 8;
 
-    /// <summary>A node's version is stored in the bits above its level. Version 0 lacks the longest links.</summary>
+    /// <summary>In a saved vector set, a graph node's format version is stored in the bits above its level. Version 0 does not record each layer's longest link.</summary>
     public const int NodeVersionShift = 24;
 
     public const int NodeVersion = 1;

@@ -18,7 +18,7 @@ namespace AkkaKv.Node.Saving.Aof;
 /// <param name="machine">The node's clock, disk and worker threads.</param>
 /// <param name="directory">The directory with the append-only file's manifest, base and increments.</param>
 /// <param name="store">The empty store to load into.</param>
-/// <param name="use">Converts between access clocks and the RDB's LRU or LFU data.</param>
+/// <param name="use">Converts between the keys' in-memory access clocks, which eviction uses, and the LRU or LFU data in an RDB file.</param>
 /// <param name="settings">The node's persistence settings.</param>
 /// <param name="replaySettings">Settings for the engine that replays commands.</param>
 /// <param name="rdb">Loads the RDB file into the same store; null if there is none.</param>

@@ -102,7 +102,7 @@ internal sealed class AofOutput
         Remember(ref _fsyncNanosecondsMax, start);
     }
 
-    /// <summary>Takes over the result of an fsync that ran in the background.</summary>
+    /// <summary>Applies the result of a background fsync of the append-only file.</summary>
     public void Apply(in BackgroundFsync.FsyncResult fsync)
     {
         Remember(ref _fsyncNanosecondsMax, fsync.BegunAtNanoseconds);

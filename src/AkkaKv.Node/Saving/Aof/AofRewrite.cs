@@ -49,7 +49,7 @@ internal sealed class AofRewrite(
     }
 
     /// <summary>Begins an AOF rewrite between two commands. If that is not possible now, schedules the rewrite and returns false.</summary>
-    /// <param name="kind">Where the commands go that are executed during the rewrite.</param>
+    /// <param name="kind">Selects where the commands executed during the AOF rewrite are written.</param>
     /// <param name="stream">The stream to the append-only file, which continues in a new increment; used only with <see cref="RewriteKind.Continued"/>.</param>
     public bool TryBegin(RewriteKind kind, AofStream? stream)
     {

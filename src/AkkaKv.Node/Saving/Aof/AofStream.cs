@@ -28,7 +28,7 @@ internal sealed class AofStream
     /// <param name="machine">Provides the clock and the worker threads.</param>
     /// <param name="file">The file to append to.</param>
     /// <param name="policy">The <c>appendfsync</c> setting.</param>
-    /// <param name="changed">Called on another thread after awaited progress, and when an error appears or clears.</param>
+    /// <param name="changed">Called on another thread when the append-only file's writer reaches an offset that is being waited for, and when a disk error appears or clears.</param>
     public AofStream(Machine machine, IAofFile file, FsyncPolicy policy, Action changed)
     {
         _queue.Start(0);
@@ -54,7 +54,7 @@ internal sealed class AofStream
     /// <summary>Whether an fsync has failed for bytes that could not be written again. A later fsync does not make them durable; only a rewrite does.</summary>
     public bool HasUnrepairedFsyncFailure => _writer.UnrepairedFsyncFailures != _doubtsSettled;
 
-    /// <summary>Up to where the stream is known to survive a loss of power.</summary>
+    /// <summary>The offset up to which the append-only file's stream is known to survive a loss of power.</summary>
     public long DurableOffset => _writer.Fsynced is var fsynced && !HasUnrepairedFsyncFailure ? fsynced : 0;
 
     /// <summary>Whether the time of commands is noted (<c>aof-timestamp-enabled</c>).</summary>
