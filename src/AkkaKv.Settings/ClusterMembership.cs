@@ -9,7 +9,7 @@ namespace AkkaKv.Settings;
 /// <summary>
 /// A data node's membership in a cluster created by <c>redis-cli --cluster create</c>. As in Redis, it is stored in the <c>cluster-config-file</c>.
 /// </summary>
-/// <param name="Self">This node, as the others know it.</param>
+/// <param name="Self">This node's address, as the other cluster nodes know it.</param>
 /// <param name="BusPort">The node's cluster bus port.</param>
 /// <param name="Cluster">The cluster that the node belongs to.</param>
 /// <param name="InitialShard">

@@ -5,10 +5,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;
 
-/// <summary>
-/// The RESP port and Unix socket of a data node: the addresses of <c>akkakv.gateway</c>, and its other settings that are not a single row of
-/// <see cref="Setting"/>.
-/// </summary>
+/// <summary>The settings of a data node's RESP port and Unix socket (<c>akkakv.gateway</c>): the addresses, and the values that no single entry of the <see cref="Setting"/> table describes.</summary>
 public sealed record GatewaySettings
 {
     /// <summary>Addresses to listen on, as <see cref="ListenAddress.ParseAll"/> reads them.</summary>
@@ -44,7 +41,7 @@ public sealed record GatewaySettings
     /// <summary>The default user's password as it is configured. CONFIG SET does not change it.</summary>
     public required RotatingSecret Password { get; init; }
 
-    /// <summary>The users at the start, lines of "user NAME rules".</summary>
+    /// <summary>The ACL users that exist at startup, as lines of "user NAME rules".</summary>
     public required string UserLines { get; init; }
 
     /// <summary>The passwords of users that have a <c>password-file</c>, by name. They are not in <see cref="UserLines"/>.</summary>

@@ -12,7 +12,7 @@ public sealed record NodeSettings
     /// <summary>The node's roles.</summary>
     public required RoleSet Roles { get; init; }
 
-    /// <summary>The name of this process in the cluster and among the voters; never empty.</summary>
+    /// <summary>The name that identifies this process in the cluster and in the list of voting sentinels; never empty.</summary>
     public required string Name { get; init; }
 
     /// <summary>The node's availability zone as configured; empty: none.</summary>
@@ -24,7 +24,7 @@ public sealed record NodeSettings
     /// <summary>Whether the files are directly in <see cref="DataDir"/>, as Redis's are in its <c>dir</c>.</summary>
     public bool OwnsDataDir { get; init; }
 
-    /// <summary>Whether <see cref="Name"/> was given; else it is the address, which may be another one at the next start.</summary>
+    /// <summary>Whether <see cref="Name"/> was configured. If not, the node's address serves as its name, and may differ at the next start.</summary>
     public bool IsNamed { get; init; }
 
     /// <summary>The name of <see cref="StateDirectory"/>: the node's name, or the name that it had when the directory was created.</summary>
@@ -42,7 +42,7 @@ public sealed record NodeSettings
     /// <summary>The settings of a data node's RESP port.</summary>
     public required GatewaySettings Gateway { get; init; }
 
-    /// <summary>The configured values of the rows of <see cref="Setting"/> that have a path. CONFIG SET does not change them.</summary>
+    /// <summary>The configured values of all entries of the <see cref="Setting"/> table that have a configuration path. CONFIG SET does not change them.</summary>
     public required SettingValues Values { get; init; }
 
     /// <summary>The replication settings of a data node.</summary>
@@ -119,7 +119,7 @@ public sealed record NodeSettings
     /// <summary>The fingerprint of the value that the configuration declares at a path.</summary>
     public string FingerprintOfDeclared(string path) => Declared.GetValueOrDefault(path, RewrittenSettings.FingerprintOf(null));
 
-    /// <summary>The paths that the configuration declares below a section.</summary>
+    /// <summary>Returns the paths of all settings that the configuration declares within the given section.</summary>
     public IEnumerable<string> DeclaredPaths(string section) => Declared.Keys.Where(path => path.StartsWith(section + ".", StringComparison.Ordinal));
 
     /// <summary>Whether a port or a link of this process has TLS.</summary>
@@ -132,10 +132,10 @@ public sealed record NodeSettings
     /// <summary>True when this process has the role.</summary>
     public bool Has(RoleSet role) => (Roles & role) != 0;
 
-    /// <summary>Whether the voters are discovered instead of named: every sentinel that watches the same master votes, as in Redis.</summary>
+    /// <summary>Whether the voting sentinels are discovered rather than configured: every sentinel that watches the same master votes, as in Redis.</summary>
     public bool FindsVoters => Sentinel.Voters is ["*"];
 
-    /// <summary>These settings with a shard assignment among <see cref="AutoShards"/>; null makes the node a spare.</summary>
+    /// <summary>Returns a copy of these settings with the shard that automatic sharding (<see cref="AutoShards"/>) has assigned. Null makes the node a spare, which has no shard.</summary>
     public NodeSettings WithShard(DeclaredShard? place)
     {
         if (place is not null)
@@ -146,10 +146,10 @@ public sealed record NodeSettings
         return WithoutData() with { IsSpare = true };
     }
 
-    /// <summary>These settings for a data node that waits to be added to a cluster.</summary>
+    /// <summary>Returns a copy of the node settings for a data node that waits to be added to a cluster.</summary>
     public NodeSettings Awaiting(PendingClusterMembership cluster) => WithoutData() with { AwaitedCluster = cluster };
 
-    /// <summary>These settings for a node without a shard: it has no data to persist, and no sentinel grants it a lease.</summary>
+    /// <summary>Returns a copy of the node settings for a node without a shard, which has no data to persist and gets no write lease from the sentinels.</summary>
     private NodeSettings WithoutData() => this with
     {
         Replication = Replication with { MasterName = "", RoleWait = TimeSpan.Zero, Fencing = false },

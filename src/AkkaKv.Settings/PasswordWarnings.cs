@@ -54,7 +54,7 @@ public static class PasswordWarnings
             return false;
         }
 
-        // A sentinel.conf that Redis has rewritten spells out the open default user.
+        // When Redis rewrites a sentinel.conf, it lists the default user explicitly, even if that user has no password.
         var rules = sentinel.UserLines.Split('\n').Select(line => line.Split(' ')).FirstOrDefault(words => words is ["user", "default", ..]);
         return rules is null || (rules.Contains("on") && rules.Contains("nopass") && rules[^1] is "+@all" or "allcommands");
     }

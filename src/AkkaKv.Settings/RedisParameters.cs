@@ -2,10 +2,7 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Settings;
 
-/// <summary>
-/// Redis's parameters as HOCON settings: at the path that their row names, or else in <c>akkakv.parameters</c>. CONFIG REWRITE and the translation of a
-/// redis.conf use it.
-/// </summary>
+/// <summary>Maps Redis's CONFIG parameters to HOCON settings, for CONFIG REWRITE and for translating a redis.conf. A parameter without a setting path of its own is stored under <c>akkakv.parameters</c>.</summary>
 public static class RedisParameters
 {
     /// <summary>The section of the parameters that have no setting of their own.</summary>

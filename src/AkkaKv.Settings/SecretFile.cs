@@ -25,7 +25,7 @@ public sealed record SecretFile(string Setting, string Path)
     /// <summary>The shortest secret that is accepted, in characters.</summary>
     internal int LengthMin { get; init; }
 
-    /// <summary>The previous secret from the configuration, used unless a file has one.</summary>
+    /// <summary>The secret's value before its last rotation, as given in the configuration. A <c>.previous</c> file takes precedence.</summary>
     internal string DeclaredPrevious { get; init; } = "";
 
     private string PreviousPath => Path + ".previous";

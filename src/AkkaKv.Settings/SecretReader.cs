@@ -15,7 +15,7 @@ internal sealed class SecretReader(SettingsReader reader)
 
     /// <summary>Reads a secret setting that reference.conf defines.</summary>
     /// <param name="path">The path of the secret's setting.</param>
-    /// <param name="previous">The previous secret, unless a file has one.</param>
+    /// <param name="previous">The secret's value before its last rotation. A <c>.previous</c> file takes precedence.</param>
     /// <param name="fileLengthMin">The shortest secret that a file may hold.</param>
     public RotatingSecret Read(string path, string previous = "", int fileLengthMin = 0)
     {

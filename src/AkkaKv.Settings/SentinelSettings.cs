@@ -41,10 +41,10 @@ public sealed record SentinelSettings
     /// <summary>The passwords of users that have a <c>password-file</c>, by name. They are not in <see cref="UserLines"/>.</summary>
     public required IReadOnlyDictionary<string, RotatingSecret> UserPasswords { get; init; }
 
-    /// <summary>User and password for Redis Sentinels among the voters; without a password <see cref="Password"/> is tried.</summary>
+    /// <summary>The user with which this sentinel logs in to Redis Sentinels that vote with it. If no password is set for that login, <see cref="Password"/> is tried.</summary>
     public required string PeerUser { get; init; }
 
-    /// <summary>The password of <see cref="PeerUser"/>, for Redis Sentinels among the voters.</summary>
+    /// <summary>The password with which this sentinel logs in to Redis Sentinels as <see cref="PeerUser"/>.</summary>
     public required RotatingSecret PeerPassword { get; init; }
 
     /// <summary>Whether slots move automatically to even out the shards' load.</summary>
@@ -71,13 +71,13 @@ public sealed record SentinelSettings
     /// </summary>
     public required IReadOnlyList<string> Voters { get; init; }
 
-    /// <summary>This sentinel's id at its very first start, where ids do not follow from names; empty: a random one.</summary>
+    /// <summary>The id that this sentinel takes at its very first start, unless ids are derived from the sentinels' names. If empty, a random id is used.</summary>
     public string Id { get; init; } = "";
 
     /// <summary>The newest epoch that is known at the very first start.</summary>
     public int CurrentEpoch { get; init; }
 
-    /// <summary>Whether the sentinel notes, at its very first start, that the cluster is to be restored.</summary>
+    /// <summary>Whether the sentinel records, at its very first start, that the cluster is waiting to be restored from a backup.</summary>
     public bool AwaitsRestore { get; init; }
 
     /// <summary>The masters to watch from the start.</summary>
@@ -118,10 +118,7 @@ public sealed record SentinelSettings
         };
     }
 
-    /// <summary>
-    /// These settings with the shards' masters added. A master that is also declared explicitly is watched once, with its declared settings and under the
-    /// shard's name.
-    /// </summary>
+    /// <summary>Returns a copy of the sentinel settings that also watches the shards' masters. A master that is also declared explicitly is watched once, with its declared settings and under the shard's name.</summary>
     internal SentinelSettings Watching(IReadOnlyList<DeclaredShard> shards) => this with
     {
         Masters =
@@ -166,7 +163,7 @@ public sealed record WatchedMasterSettings
     /// <summary>How many sentinels must see the master as down before a failover starts.</summary>
     public required int Quorum { get; init; }
 
-    /// <summary>Silence after which an instance counts as down.</summary>
+    /// <summary>How long a watched server may fail to reply before it counts as down.</summary>
     public required TimeSpan DownAfter { get; init; }
 
     /// <summary>How long one failover may take to reconfigure the replicas.</summary>

@@ -42,7 +42,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     /// <summary>Every setting path that was read so far.</summary>
     public IReadOnlyCollection<string> Asked => _asked;
 
-    /// <summary>The given paths that were never read, sorted.</summary>
+    /// <summary>The configured setting paths that were never read and are therefore unknown, in sorted order.</summary>
     public IEnumerable<string> Unknown => entries.Keys.Where(path => !_asked.Contains(path)).Order(StringComparer.Ordinal);
 
     /// <inheritdoc/>
@@ -218,7 +218,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
             : Read(path, null, "host:port, or nothing",
                 static (string text, out HostPort value) => HostPort.TryParse(text, out value) || HostPort.TryParseMaster(text, out value));
 
-    /// <summary>The memory limit for all clients together: bytes, or a percentage of the data's limit.</summary>
+    /// <summary>Reads the memory limit for all clients together, given in bytes or as a percentage of maxmemory.</summary>
     public ClientMemoryLimit ClientMemory(string path) =>
         Read(path, null, $"{SettingText.BytesForms}, or a share such as 5%", static (string text, out ClientMemoryLimit value) =>
         {

@@ -81,7 +81,7 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
     {
         disk.CreateDirectory(_beingPutAside);
 
-        // Move the assignment first: without it, no later start takes the remaining files for data to serve.
+        // Move the shard assignment file first. Once it is gone, a later start cannot mistake the remaining data files for data that it should serve.
         if (_file.Exists)
         {
             disk.Move(_file.FilePath, Path.Combine(_beingPutAside, Name));
@@ -89,7 +89,7 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
 
         disk.SyncDirectory(directory);
 
-        // The directory may also hold the files of a sentinel and of the user. A sentinel shares the record of the cluster's id, and must not forget it.
+        // Move only the data node's own files, because the directory may also hold a sentinel's or the user's. If a sentinel shares cluster.json, which holds the cluster id, that file stays.
         List<string> names = [persistence.Get(Setting.DbFileName), persistence.Get(Setting.AppendDirName), persistence.Get(Setting.AppendFileName),
             "quorum.json"];
         if (!disk.FileExists(Path.Combine(directory, "sentinel.json")))

@@ -14,7 +14,7 @@ public sealed record BootstrappedShard(string Name, IReadOnlyList<SlotRange> Slo
 /// <param name="BusPort">The cluster port, on which the processes talk to each other.</param>
 public sealed record BootstrappedVoter(ShardNode Node, int BusPort)
 {
-    /// <summary>The voter's process name, built from its host and port.</summary>
+    /// <summary>The process name of this voting sentinel, built from its host and port.</summary>
     public string Name => $"{Node.Host.Replace(':', '_')}-{Node.Port}";
 }
 

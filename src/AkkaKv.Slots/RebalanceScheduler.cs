@@ -133,6 +133,6 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
             : RebalancePlanner.Plan(
                 map, [.. known.Where(one => one.Leaves || (!Except.Contains(one.ShardName) && IsAble(map, view.Find(one.ShardName)!, now)))], _withoutShare);
 
-    /// <summary>A shard without slots may lack the nodes to serve any.</summary>
+    /// <summary>Whether a shard is able to serve slots: it either owns some already, or has enough nodes to take some.</summary>
     private bool IsAble(SlotMap map, Shard shard, long now) => map.RangesOf(shard.Name).Count > 0 || canServe(shard, now);
 }

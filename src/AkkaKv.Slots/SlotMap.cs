@@ -6,7 +6,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
     /// <summary>The most shards that a map can have.</summary>
     public const int ShardsMax = 4096;
 
-    /// <summary>The number of shard indexes handed out before any is reused.</summary>
+    /// <summary>The length that the slot map's shard list may reach before a new shard reuses the index of an emptied one.</summary>
     private const int IndexesKept = 1024;
 
     private const ushort NoOwner = ushort.MaxValue;
@@ -311,7 +311,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
         return default;
     }
 
-    /// <summary>Sorts and merges spans, so that equal maps have equal spans.</summary>
+    /// <summary>Sorts and merges the ranges of slots, so that equal slot maps have identical lists of ranges.</summary>
     private static SlotSpan[] Join(IEnumerable<SlotSpan> spans, ushort[] owners)
     {
         var joined = new List<SlotSpan>();

@@ -4,7 +4,7 @@ namespace AkkaKv.Slots;
 /// Decides which slots a shard's master may serve, so that no two masters ever serve the same slot. The master's map must be at least as new as the version
 /// that its lease names. It serves a newly assigned slot only after the lease of the previous owner, which may not know of the change, has expired.
 /// </summary>
-/// <remarks>All times given to the slot serving rights are monotonic milliseconds.</remarks>
+/// <remarks>All times passed to this class are milliseconds of a monotonic clock.</remarks>
 /// <param name="shardName">The name of the shard whose master serves the slots.</param>
 /// <param name="leaseMaxMs">The maximum duration of a lease.</param>
 public sealed class SlotServingPolicy(string shardName, long leaseMaxMs)

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>The options after a mode's name: <c>--name value</c> and <c>--flag</c>, in any order. <see cref="End"/> rejects those that were not read.</summary>
+/// <summary>The command-line options that follow a benchmark's name: <c>--name value</c> and <c>--flag</c>, in any order. <see cref="End"/> rejects those that were not read.</summary>
 internal sealed class BenchmarkArguments(ReadOnlySpan<string> arguments, string usage)
 {
     private readonly List<string> _left = [.. arguments];
@@ -38,7 +38,7 @@ internal sealed class BenchmarkArguments(ReadOnlySpan<string> arguments, string 
     /// <summary>The comma-separated values of an option.</summary>
     public string[] List(string name, string[] standard) => Text(name, "") is { Length: > 0 } text ? text.Split(',') : standard;
 
-    /// <summary>The comma-separated values of an option, out of the allowed ones; by default all.</summary>
+    /// <summary>Reads an option whose comma-separated values must be among the allowed choices. Without the option, all choices are returned.</summary>
     /// <exception cref="FormatException">A value of the option is not among the allowed choices.</exception>
     public string[] Choices(string name, string[] all)
     {

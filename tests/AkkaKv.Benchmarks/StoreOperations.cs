@@ -29,7 +29,7 @@ internal static class StoreOperations
         return 0;
     }
 
-    /// <summary>SET of a random key that exists, with a value of another length each time, which moves it to another block now and then.</summary>
+    /// <summary>Sets a random existing key to a value of a different length each time, so that the key sometimes needs a new memory block.</summary>
     public static int ResizingSet(Dataset data)
     {
         var key = data.NextKey();

@@ -81,7 +81,7 @@ internal static class TableResizeLatencyProbe
         private readonly DurationRanges _processor = new((keyCount + GroupSize - 1) / GroupSize);
         private TimeSpan _total;
 
-        /// <summary>The largest of the per-change minimum durations, in microseconds.</summary>
+        /// <summary>The duration of the slowest key change in microseconds, taking each change's fastest repetition.</summary>
         public double Slowest => _wall.Least.Max();
 
         public void Time(Action<Dataset, int> change, Dataset data)

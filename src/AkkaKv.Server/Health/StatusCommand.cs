@@ -49,7 +49,7 @@ internal sealed class StatusCommand
             }
             catch (Exception failure)
             {
-                // The parser would turn any exception into exit code 1, which means degraded.
+                // Catch every exception, because the command-line parser would turn it into exit code 1, which means that the cluster is degraded.
                 await Console.Error.WriteLineAsync(failure.Message).ConfigureAwait(false);
                 return Unknown;
             }

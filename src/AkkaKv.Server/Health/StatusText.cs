@@ -13,7 +13,7 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
 {
     private const int ScreenLines = 40;
 
-    /// <summary>Problems that begin below this line are shown without advice.</summary>
+    /// <summary>The number of status output lines after which further problems are listed without advice on how to fix them.</summary>
     private const int AdviceLines = 20;
 
     private const int ItemsMax = 3;

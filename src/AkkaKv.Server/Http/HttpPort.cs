@@ -22,7 +22,7 @@ internal sealed class HttpPort : IDisposable
     private int _connections;
 
     /// <summary>Opens the HTTP port.</summary>
-    /// <param name="host">The address to listen on, as settings write it.</param>
+    /// <param name="host">The address to listen on, in the syntax of the configuration.</param>
     /// <param name="port">The TCP port to listen on.</param>
     /// <param name="answer">Answers the request for a path.</param>
     /// <exception cref="SocketException">The address is in use, or does not belong to this machine.</exception>
@@ -65,7 +65,7 @@ internal sealed class HttpPort : IDisposable
             }
             catch (Exception e) when (e is SocketException or OperationCanceledException)
             {
-                // The client has gone, is too slow, or the node ends.
+                // The client has disconnected or is too slow, or the node is shutting down.
             }
             finally
             {

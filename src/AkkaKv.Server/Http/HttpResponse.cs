@@ -15,7 +15,7 @@ internal sealed record HttpResponse(int Status, string ContentType, byte[] Body)
     public static HttpResponse Text(int status, string text) => new(status, PlainText, Encoding.UTF8.GetBytes(text + "\n"));
 
     /// <summary>Encodes the response. Its headers forbid caching, loading from other origins, and framing.</summary>
-    /// <param name="withBody">Whether the body follows: not for HEAD.</param>
+    /// <param name="withBody">Whether the body is sent after the headers. It is left out for a HEAD request.</param>
     /// <param name="keepsAlive">Whether the connection stays open.</param>
     public byte[] ToBytes(bool withBody, bool keepsAlive)
     {

@@ -21,7 +21,7 @@ internal sealed class FailoverTimeline
     public void ProcessEnded(long nowMs)
     {
         _ended = nowMs;
-        // A sentinel may see the broken connection before this process hears of its child's end: that is the same failure.
+        // A sentinel may report the master's broken connection before this process learns that the master's process has exited. Both count as one failure.
         foreach (string stale in _first.Where(step => nowMs - step.Value > SameFailureMs).Select(step => step.Key).ToArray())
         {
             _first.Remove(stale);

@@ -1,7 +1,7 @@
 namespace AkkaKv.Server.Local;
 
 /// <summary>The options of <c>akkakv local</c>.</summary>
-/// <param name="BasePort">Port of the router; all others follow from it.</param>
+/// <param name="BasePort">The router's port, from which the ports of all other processes are derived.</param>
 /// <param name="Replicas">Number of replicas, 0 to <see cref="ReplicasMax"/>.</param>
 /// <param name="Sentinels">Number of sentinels, 1 to <see cref="SentinelsMax"/>.</param>
 /// <param name="DataDir">Directory for configuration, learned state and logs; null: a temporary one that is removed at the end.</param>

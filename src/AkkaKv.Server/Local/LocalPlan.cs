@@ -55,7 +55,7 @@ internal sealed class LocalPlan
     /// <summary>The TLS context for connections to the topology's processes; null without TLS.</summary>
     public TlsContext? Tls { get; private init; }
 
-    /// <summary>The password of each process's port, which --set may have given it.</summary>
+    /// <summary>The password that clients need at each process's address, if one was configured with --set.</summary>
     public Dictionary<HostPort, string> Passwords { get; } = [];
 
     /// <summary>The router's address: what plain clients use.</summary>

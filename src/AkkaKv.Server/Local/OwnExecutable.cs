@@ -5,7 +5,7 @@ namespace AkkaKv.Server.Local;
 /// <summary>Builds the command that starts this executable again, as a child process or from a shell.</summary>
 internal static class OwnExecutable
 {
-    /// <summary>The program and the arguments before ours: the executable itself, or <c>dotnet</c> and the assembly.</summary>
+    /// <summary>The start of the command line that runs this program: either the executable itself, or <c>dotnet</c> followed by the assembly.</summary>
     public static IReadOnlyList<string> Command { get; } = Find();
 
     /// <summary>Start information for a child with these arguments.</summary>

@@ -6,7 +6,7 @@ namespace AkkaKv.Server.Local;
 /// <summary>Finds ports that are taken before anything is started.</summary>
 internal static class PortCheck
 {
-    /// <summary>One line for each port of the plan that cannot be listened on.</summary>
+    /// <summary>Returns one error message for each port that the planned local topology needs but cannot listen on.</summary>
     public static IReadOnlyList<string> Problems(LocalPlan plan)
     {
         var problems = new List<string>();

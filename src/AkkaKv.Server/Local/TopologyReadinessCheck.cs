@@ -79,7 +79,7 @@ internal static class TopologyReadinessCheck
             return false;
         }
 
-        // A topology that is started again with its old state may have another master than the plan's.
+        // A local topology that restarts from its saved state may have a different master from the one that was initially planned.
         return info.GetValueOrDefault("role") == "master"
             ? info.GetValueOrDefault("connected_slaves") == plan.Replicas.ToString(null, null)
             : info.GetValueOrDefault("master_link_status") == "up";

@@ -54,7 +54,7 @@ internal static class NodeLogging
     {
         var filter = new LoggerFilterOptions { MinLevel = LogLevel.Debug, Rules = { new LoggerFilterRule(null, ProcessCategory, level, null) } };
         var factory = new LoggerFactory([], filter);
-        // Added afterwards, because the factory does not dispose providers from its constructor, which would lose the last lines at exit.
+        // Add the log providers after creating the factory. It does not dispose providers passed to its constructor, so the last lines would be lost at exit.
         factory.AddProvider(provider);
         return factory;
     }

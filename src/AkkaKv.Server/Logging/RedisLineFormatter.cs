@@ -30,7 +30,7 @@ internal sealed class RedisLineFormatter() : ConsoleFormatter(FormatterName)
         }
     }
 
-    /// <summary>Redis's signs: . debug, - verbose, * notice, # warning.</summary>
+    /// <summary>Returns the character with which Redis marks a log level: . for debug, - for verbose, * for notice and # for warning.</summary>
     private static char Sign(LogLevel level) => level switch
     {
         LogLevel.Trace or LogLevel.Debug => '.',

@@ -49,7 +49,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
     private readonly HashSet<string> _masters = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Master, string Setting), (List<string> Items, RedisDirective First)> _lists = [];
 
-    /// <summary>Takes a directive. Those about masters wait for <see cref="End"/>: a master may be named before it is declared.</summary>
+    /// <summary>Processes one directive of a sentinel.conf. Directives about masters are deferred to <see cref="End"/>, because a master may be named before it is declared.</summary>
     /// <returns>False if the directive is to be translated as for a data node.</returns>
     public bool Take(RedisDirective directive)
     {
@@ -170,7 +170,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
             case ("known-replica" or "known-slave", 4):
                 return Add(directive, words[1], "known-replicas", $"{words[2]} {words[3]}");
             case ("known-sentinel", 4 or 5):
-                // Ignore a known sentinel without an id.
+                // Ignore a known-sentinel directive that lacks the sentinel's id.
                 return words.Length == 4 ? null : Add(directive, words[1], "known-sentinels", $"{words[4]} {words[2]} {words[3]}");
             case ("config-epoch" or "leader-epoch", 3):
                 return Of(directive, words[1], option, words[2]);

@@ -30,7 +30,7 @@ internal sealed class TranslatedSettings
     /// <summary>The daemonize and pidfile directives, which say how the process runs.</summary>
     public ProcessDirectives Process { get; } = new();
 
-    /// <summary>The lines with which Redis would not start.</summary>
+    /// <summary>The errors for configuration lines that would also prevent Redis from starting.</summary>
     public List<RedisConfException> Errors { get; } = [];
 
     /// <summary>Warnings for the operator, one per line.</summary>
@@ -81,7 +81,7 @@ internal sealed class TranslatedSettings
         }
     }
 
-    /// <summary>Finds the directive whose location begins a problem's text; null if there is none.</summary>
+    /// <summary>Finds the redis.conf directive whose file:line location is at the start of an error message; null if there is none.</summary>
     public RedisDirective? Find(string problem) =>
         _places.FirstOrDefault(place => problem.StartsWith(place.Key + ": ", StringComparison.Ordinal)).Value;
 }

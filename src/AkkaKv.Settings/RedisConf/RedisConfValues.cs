@@ -15,7 +15,7 @@ public static class RedisConfValues
     /// The users, lines of "user NAME rules" with a character for each byte (<see cref="Commands.Host.NonKeyStateTransfer.GetUserLines"/>). With an
     /// <c>aclfile</c> they are not written.
     /// </param>
-    /// <param name="defaults">The settings without any file: for a node, <see cref="RedisDefaults"/>. Null: a new <see cref="ServerSettings"/>.</param>
+    /// <param name="defaults">The default settings to compare with, which for a node are <see cref="RedisDefaults"/>. If null, a new <see cref="ServerSettings"/> is used.</param>
     public static IReadOnlyList<RedisConfParameter> Of(ServerSettings present, string userLines, ServerSettings? defaults = null)
     {
         defaults ??= new ServerSettings();
@@ -54,7 +54,7 @@ public static class RedisConfValues
             : points.Select(point => new RedisConfLine(string.Create(CultureInfo.InvariantCulture, $"{point.Seconds} {point.Changes}")));
     }
 
-    /// <summary>One line for each class of clients.</summary>
+    /// <summary>Formats client-output-buffer-limit as one redis.conf line per client class.</summary>
     private static IEnumerable<RedisConfLine> OutputLimitLines(string value, string usual) =>
         value.Split(' ').Chunk(4).Zip(usual.Split(' ').Chunk(4), static (limit, before) => new RedisConfLine(
             $"{(limit[0] == "slave" ? "replica" : limit[0])} {Size(limit[1])} {Size(limit[2])} {limit[3]}", limit.SequenceEqual(before)));

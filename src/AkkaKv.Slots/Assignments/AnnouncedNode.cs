@@ -8,7 +8,7 @@ internal sealed record AnnouncedNode(string ShardName, long Since, long HeardAt)
 {
     private const long FreshMs = 1_200;
 
-    /// <summary>When the node was sent a shard assignment that it does not announce yet.</summary>
+    /// <summary>The time at which the node was sent a shard assignment that its announcements do not confirm yet.</summary>
     public long AssignedAt { get; init; } = long.MinValue / 2;
 
     /// <summary>When the node began to announce a different shard.</summary>

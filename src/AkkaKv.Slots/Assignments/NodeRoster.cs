@@ -116,7 +116,7 @@ internal sealed class NodeRoster(int nodesPerShard)
     /// <summary>Forgets the quorum members of a shard that no longer exists.</summary>
     public void ForgetShard(string shardName) => _counting.Remove(shardName);
 
-    /// <summary>The nodes that announce the given shard; for the empty name, the spares.</summary>
+    /// <summary>Returns the data nodes that report belonging to the given shard. An empty shard name selects the spare nodes, which have no shard.</summary>
     public List<ShardNode> PresentIn(string shardName, long now) =>
         [.. _nodes.Where(node => node.Value.ShardName == shardName && node.Value.IsAlive(now)).Select(node => node.Key)];
 

@@ -135,7 +135,7 @@ public sealed class ShardAssigner
             }
         }
 
-        // A leaving node that was just taken out of the quorum must not replace the next one.
+        // Offer only the nodes that stay as new quorum members. Otherwise a stopping node that was just removed could replace the next stopping node.
         if (NodePlacement.NextMembers(members, [.. _roster.Staying(shard, now).Select(one => one.ToString())], gone, _roster.NodesPerShard) is { } next)
         {
             _effects.SetMembers(master, shard.Name, next);

@@ -22,7 +22,7 @@ internal sealed class ShardAssignmentTimeouts(long replaceAfterMs, int turn)
     /// <summary>How long a node must be down before it is replaced.</summary>
     public long ReplaceAfterMs => replaceAfterMs;
 
-    /// <summary>How much later than the first voter this sentinel acts.</summary>
+    /// <summary>How long this sentinel waits before acting, compared with the first sentinel in the list of voters.</summary>
     public long StaggerMs => TurnStepMs * turn;
 
     /// <summary>Records when the sentinel started working. Only the first call counts.</summary>

@@ -45,7 +45,7 @@ internal sealed class SpareNodeAssigner(
     public string? FindUnknown(ClusterView view, long now) => view.Map?.Shards.FirstOrDefault(name =>
         view.HasOrAwaitsSlots(name) && !effects.IsRemoved(name) && !(effects.IsWatched(name) && roster.KnowsMembers(name, now)));
 
-    /// <summary>The shards that are due for another node, each with its remaining replicas.</summary>
+    /// <summary>Returns the shards that have lacked a node long enough to be given a spare, each with its remaining replicas.</summary>
     private List<Shard> FindIncomplete(ClusterView view, long now)
     {
         var incomplete = new List<Shard>();

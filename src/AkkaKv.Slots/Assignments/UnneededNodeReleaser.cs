@@ -28,7 +28,7 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepair repair,
 
     private void EndIfEmpty(Shard shard, ClusterView view, long now)
     {
-        // A new shard has never been in the slot map.
+        // A shard counts as new if it has never been listed in the slot map.
         var isNew = view.Map?.Shards.Contains(shard.Name) != true;
         var left = roster.PresentIn(shard.Name, now);
         if (view.HasOrAwaitsSlots(shard.Name) || (isNew && left.Count > 0 && MayBegin(shard, view, now)))

@@ -42,7 +42,7 @@ public sealed class ZonePlanner(int nodesPerShard)
     public ShardWithZones? FindShort(ZoneLayout layout) => layout.Shards.FirstOrDefault(shard =>
         shard.Members.Count == nodesPerShard - 1 && shard.Members.Count >= LenderMembersMin && (shard.HasQuorum || Cost(shard, shard.Members[0]) > 0));
 
-    /// <summary>Finds the shortest sequence of steps that starts with a free node. Each later step uses the node that the previous one freed.</summary>
+    /// <summary>Finds the shortest sequence of zone repair steps that starts with a node that belongs to no shard. Each later step uses the node that the previous step replaced.</summary>
     private (ZoneRepairStep First, int Steps)? Replace(ZoneLayout layout)
     {
         var shards = Complete(layout);
@@ -123,7 +123,7 @@ public sealed class ZonePlanner(int nodesPerShard)
 
     private List<ShardWithZones> Complete(ZoneLayout layout) => [.. layout.Shards.Where(shard => shard.Members.Count == nodesPerShard)];
 
-    /// <summary>The replicas of other zones that a node can replace without raising their shard's excess.</summary>
+    /// <summary>Finds the replicas in other zones that a node can replace without making their shard more vulnerable to the loss of one zone.</summary>
     private IEnumerable<(ShardWithZones Shard, NodeWithZone Outgoing)> Openings(IEnumerable<ShardWithZones> shards, NodeWithZone incoming) =>
         shards.SelectMany(
             shard => shard.Replicas.Where(replica => replica.Zone != incoming.Zone && Gain(shard, incoming, replica) >= 0).Select(replica => (shard, replica)));

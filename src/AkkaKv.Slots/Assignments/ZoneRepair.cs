@@ -35,13 +35,13 @@ internal sealed class ZoneRepair(NodeRoster roster, ShardAssignmentTimeouts time
 
     private enum ZoneRepairStage
     {
-        /// <summary>The incoming node leaves the shard that does not need it.</summary>
+        /// <summary>The node that the zone repair moves first leaves its old shard, which does not need it.</summary>
         Release,
 
         /// <summary>The incoming node becomes a replica in its new shard.</summary>
         Join,
 
-        /// <summary>The incoming node has the data, and the member list changes.</summary>
+        /// <summary>The node that the zone repair moves has copied the data, and is being added to its new shard's members.</summary>
         Switch,
     }
 

@@ -1,6 +1,6 @@
 namespace AkkaKv.Benchmarks.Backups;
 
-/// <summary>The median and the range of each named figure, as Markdown.</summary>
+/// <summary>Collects measurements by name, and prints the median and range of each as a Markdown table.</summary>
 internal sealed class MeasurementTable
 {
     private readonly List<(string Name, double Value)> _figures = [];

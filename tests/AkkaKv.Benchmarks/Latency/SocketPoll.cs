@@ -23,7 +23,7 @@ internal sealed unsafe partial class SocketPoll
         }
     }
 
-    /// <summary>Whether the socket of that number could be read at the last <see cref="Refresh"/>, or has failed.</summary>
+    /// <summary>Whether the socket with the given index was readable or had failed at the last <see cref="Refresh"/>.</summary>
     public bool IsReadable(int number) => _polls[number].Seen != 0;
 
     [LibraryImport("libc", EntryPoint = "poll")]

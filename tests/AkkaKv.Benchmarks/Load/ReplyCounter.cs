@@ -11,7 +11,7 @@ internal sealed class ReplyCounter
     private int _bytesToSkip;
     private int _valuesLeft = 1;
 
-    /// <summary>Returns how many replies end in these bytes.</summary>
+    /// <summary>Scans the received bytes, and returns the number of replies that they complete.</summary>
     /// <exception cref="InvalidOperationException">A reply is an error, nil or an empty array: the server did not do the work that is measured.</exception>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public int Count(ReadOnlySpan<byte> bytes)
@@ -32,7 +32,7 @@ internal sealed class ReplyCounter
                     throw Refusal(bytes[(at - 1)..]);
                 }
 
-                // The number matters only if it is a length. A minus sign sorts below the digits, so the length of nil comes out negative.
+                // The number in a reply's header is used only if it is a length. A minus sign's character code is below the digits', so nil's length comes out negative.
                 for (; at < bytes.Length && bytes[at] != '\n'; at++)
                 {
                     if (bytes[at] != '\r')

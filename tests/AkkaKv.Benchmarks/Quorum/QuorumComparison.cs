@@ -15,7 +15,7 @@ internal static class QuorumComparison
 {
     private const int Keys = 100_000;
 
-    /// <summary>Each load is measured in parts, so that one stall does not decide the median.</summary>
+    /// <summary>The number of intervals in which each workload is measured, so that one stall does not decide the median.</summary>
     private const int Parts = 5;
 
     private static readonly (string Name, string Request, int Clients, int Pipeline)[] Rows =
@@ -74,7 +74,7 @@ internal static class QuorumComparison
         AwaitReplicas(port);
         LoadGenerator.Fill(port, RateTest.Set, Keys);
 
-        // A single client makes the most acknowledgements, and leaves .NET a processor for optimising their code.
+        // Warm up with a single client. That causes the most replica acknowledgements, and leaves .NET a processor for optimising the code that handles them.
         using (var single = new LoadGenerator(port, 1))
         {
             single.Run(new RequestBatch(RateTest.Set, 1, Keys), options.WarmUp);

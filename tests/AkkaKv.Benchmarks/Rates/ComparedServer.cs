@@ -22,7 +22,7 @@ internal enum ComparedServerKind
 /// </summary>
 internal sealed class ComparedServer : IDisposable
 {
-    /// <summary>Above this processor time for a small request, a single round with deep pipelines would take seconds.</summary>
+    /// <summary>A server that needs more processor time than this for a small request is too slow to measure: one round with deep pipelines would take seconds.</summary>
     private const double TooSlowMicroseconds = 300;
 
     private const int WarmUpPassesMax = 8;
@@ -119,7 +119,7 @@ internal sealed class ComparedServer : IDisposable
             return;
         }
 
-        // Code that runs once for a batch gets hot soonest without pipelining.
+        // Warm up without pipelining, so that code that runs once per batch is called often enough for .NET to optimise it soon.
         if (isFirst)
         {
             LoadFor(_options.WarmUp * 5, [1]);

@@ -16,7 +16,7 @@ internal enum DataSetSizeEffect
 /// <param name="Request">The request that is measured.</param>
 /// <param name="Fill">The request that adds one key or element beforehand, so that fast and slow servers are measured on the same data.</param>
 /// <param name="Effect">What the measured request does to the data set.</param>
-/// <param name="Weight">The divisor of <c>--requests</c> for this test.</param>
+/// <param name="Weight">The relative cost of the test's request. The number given with <c>--requests</c> is divided by it.</param>
 internal sealed record RateTest(string Name, string Request, string? Fill = null, DataSetSizeEffect Effect = DataSetSizeEffect.None, int Weight = 1)
 {
     public const string Script = "redis.call('SET', KEYS[1], ARGV[1]) return redis.call('GET', KEYS[1])";

@@ -18,7 +18,7 @@ internal static class SnapshotReader
         socket.Connect(IPAddress.Loopback, port);
         var buffer = new byte[1024 * 1024];
 
-        // Redis refuses PSYNC while it still has something else to answer.
+        // Wait for the reply to REPLCONF first, because Redis refuses PSYNC from a client that has pending replies.
         socket.Send("REPLCONF capa eof capa psync2\r\n"u8);
         socket.Receive(buffer);
         socket.Send("PSYNC ? -1\r\n"u8);

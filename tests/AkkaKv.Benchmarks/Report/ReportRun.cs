@@ -4,7 +4,7 @@ using AkkaKv.Benchmarks.Load;
 
 namespace AkkaKv.Benchmarks.Report;
 
-/// <summary>Measures the sections that this build still lacks, and writes the page after each.</summary>
+/// <summary>Runs the benchmark report's sections that have no result for this build yet, and rewrites the report after each one.</summary>
 internal static class ReportRun
 {
     public static int Execute(ReportOptions options)

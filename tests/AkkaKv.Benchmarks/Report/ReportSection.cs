@@ -1,6 +1,6 @@
 namespace AkkaKv.Benchmarks.Report;
 
-/// <summary>One run of a mode, whose output replaces <c>{{name}}</c> in page.md.</summary>
+/// <summary>A section of the benchmark report: one benchmark run, whose output replaces <c>{{name}}</c> in the template page.md.</summary>
 /// <param name="Name">The section's name, as given to <c>--sections</c>.</param>
 /// <param name="Mode">The benchmark mode, with the arguments that the full run and the smoke run share.</param>
 /// <param name="Full">Extra arguments for the full run, which produces the published report.</param>

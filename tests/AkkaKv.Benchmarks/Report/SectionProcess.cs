@@ -49,7 +49,7 @@ internal static class SectionProcess
         return result;
     }
 
-    /// <summary>Most modes call Redis's programs by their plain names, which must all mean the version that the page names.</summary>
+    /// <summary>Most benchmarks call Redis's programs without a path, so those names must resolve to the Redis version that the report states.</summary>
     private static void LinkRedis(string directory)
     {
         foreach (var program in RedisPrograms)

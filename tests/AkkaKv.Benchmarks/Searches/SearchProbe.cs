@@ -81,7 +81,7 @@ internal static class SearchProbe
             [.. SelectiveQueries.Select(one => (one.Name, Compare(one.Name, small, large, index => index.MeasureQuery(one.Query), rounds)))]);
     }
 
-    /// <summary>Prints a row, and returns the median ratio of the second time to the first.</summary>
+    /// <summary>Times an operation on two indexes, prints a table row, and returns the median ratio of the second index's time to the first's.</summary>
     private static double Compare(string name, SampleIndex first, SampleIndex second, Func<SampleIndex, double> measure, int rounds)
     {
         first.Server.WarmUp(() => measure(first));

@@ -34,7 +34,7 @@ internal static class ComparedServerExecutables
         return false;
     }
 
-    /// <summary>A server's product, with the version that it reports if it is a peer.</summary>
+    /// <summary>Returns a server's product name. For servers other than AkkaKv, the reported version is included.</summary>
     public static string Describe(ServerProcess server)
     {
         if (server.IsOurs)

@@ -1,11 +1,11 @@
 namespace AkkaKv.Benchmarks.SideBySide;
 
-/// <summary>Figures of an AkkaKv node and of redis-server, any number of each, printed as medians with their ratio.</summary>
+/// <summary>A table that collects any number of measurements of AkkaKv and redis-server, and prints their medians and the ratio between them.</summary>
 internal sealed class ComparisonTable
 {
     private readonly List<ComparisonRow> _rows = [];
 
-    /// <summary>Adds a figure; rows are shown in the order in which they came first.</summary>
+    /// <summary>Adds a measurement to a row. Rows are shown in the order in which they were first used.</summary>
     /// <param name="what">The row's label, with its unit.</param>
     /// <param name="server">The server that was measured.</param>
     /// <param name="value">The measured value.</param>

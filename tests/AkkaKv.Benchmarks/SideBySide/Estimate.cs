@@ -1,6 +1,6 @@
 namespace AkkaKv.Benchmarks.SideBySide;
 
-/// <summary>The median of some rounds with its <see cref="Bounds"/>, which assume nothing about how the noise is distributed.</summary>
+/// <summary>The median of several benchmark rounds, with an interval (<see cref="Bounds"/>) that assumes nothing about how the noise is distributed.</summary>
 internal sealed record Estimate(double Median, double Low, double High)
 {
     /// <summary>

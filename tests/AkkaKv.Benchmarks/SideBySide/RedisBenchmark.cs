@@ -22,7 +22,7 @@ internal static class RedisBenchmark
 
     public static bool IsInstalled(string program) => ComparedServerExecutables.Find(program) is not null;
 
-    /// <summary>Requests a second of one test, after the data set has been replaced by the test's keys.</summary>
+    /// <summary>Replaces the server's data with the test's keys, and then measures the test's requests per second.</summary>
     public static double RateOnFreshKeys(ServerProcess server, BenchmarkTest test, int pipeline, int requests)
     {
         using var connection = new RespConnection(server.Port);

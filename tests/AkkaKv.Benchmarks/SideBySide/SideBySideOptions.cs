@@ -29,7 +29,7 @@ internal sealed record SideBySideOptions
 
     private static readonly string[] AllPeers = ["redis", "valkey", "garnet", "floor"];
 
-    /// <summary>The program that src/AkkaKv.Server was built to, in the configuration of this program.</summary>
+    /// <summary>The path of the akkakv executable built from src/AkkaKv.Server, in the same build configuration as this benchmark.</summary>
     public static string BuiltProgram { get; } = FindBuiltProgram();
 
     public required string AkkaKvProgram { get; init; }

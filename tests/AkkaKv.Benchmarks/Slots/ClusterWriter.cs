@@ -9,7 +9,7 @@ namespace AkkaKv.Benchmarks.Slots;
 /// <param name="firstPort">Any master's port.</param>
 internal sealed class ClusterWriter(int firstPort) : IDisposable
 {
-    /// <summary>A hash tag for each of the first slots.</summary>
+    /// <summary>One hash tag for each of the slots that the benchmark moves, starting at slot 0.</summary>
     public static readonly string[] Tags = FindTags(SlotMoveComparison.MovingSlots);
 
     private readonly Dictionary<int, RespConnection> _connections = [];

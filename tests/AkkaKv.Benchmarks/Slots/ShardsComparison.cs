@@ -32,7 +32,7 @@ internal static class ShardsComparison
         /// </summary>
         Masters,
 
-        /// <summary>What <c>redis-benchmark --cluster</c> does by itself: a thread and all keys for each master.</summary>
+        /// <summary>Requests go directly to the masters, as <c>redis-benchmark --cluster</c> sends them by default: each master gets its own thread and the full number of keys.</summary>
         MastersByThreads,
     }
 

@@ -3,10 +3,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Slots;
 
-/// <summary>
-/// A quarter of the slots goes to another master while a client writes to them: three masters of ours, and three of Redis Cluster with <c>redis-cli --cluster
-/// reshard</c>.
-/// </summary>
+/// <summary>Measures moving a quarter of the slots to another master while a client writes to them. Compares three AkkaKv masters with three Redis Cluster masters that use <c>redis-cli --cluster reshard</c>.</summary>
 internal static class SlotMoveComparison
 {
     public const int MovingSlots = 4096;

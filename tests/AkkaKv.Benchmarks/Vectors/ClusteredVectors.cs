@@ -12,7 +12,7 @@ internal sealed class ClusteredVectors
 
     private readonly Random _random = new(1);
 
-    // For each cluster its centre, then its directions.
+    // For each cluster of vectors, its centre followed by the directions along which its vectors vary.
     private readonly float[][][] _clusters;
 
     public ClusteredVectors(int dimensions, int clusters) =>

@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.AtWork;
 /// <summary>A client library under test: the script that adds and processes jobs with it, and the script's requirements.</summary>
 /// <param name="Name">The client library's name.</param>
 /// <param name="Program">The interpreter that runs the library's script.</param>
-/// <param name="Script">The script, under node-clients or clients-at-work.</param>
+/// <param name="Script">The path of the library's test script, in the folder node-clients or clients-at-work.</param>
 /// <param name="Probe">
 /// Arguments with which the program fails if the library is missing; none for Node.js, whose packages npm has put beside the script.
 /// </param>

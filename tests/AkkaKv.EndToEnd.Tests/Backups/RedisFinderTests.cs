@@ -57,7 +57,7 @@ public sealed class RedisFinderTests : IDisposable
         await CallAsync(_port + 1, "REPLICAOF", "NO", "ONE");
         await CallAsync(_port + 1, "CONFIG", "SET", "repl-diskless-sync-delay", "0");
 
-        // A search does not wait long for other servers once it has the master.
+        // Repeat the discovery, because a single attempt does not wait long for the other servers once it has found the master.
         for (var search = 0; search < 10; search++)
         {
             await FindAsync(finder);

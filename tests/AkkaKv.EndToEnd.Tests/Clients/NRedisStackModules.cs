@@ -30,7 +30,7 @@ internal sealed class NRedisStackModules(IDatabase database, RedisProtocol proto
         }
     }
 
-    /// <summary>The keys of one family share a slot, because some commands take several.</summary>
+    /// <summary>Builds a key name. All keys for one command family, such as JSON, share a hash slot, because some commands take several keys.</summary>
     private string Key(string family, string name) => $"{{nrs-{protocol}:{family}}}{name}";
 
     private async Task UseDocumentsAsync(JsonCommands json)

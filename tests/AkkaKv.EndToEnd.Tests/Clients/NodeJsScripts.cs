@@ -54,7 +54,7 @@ public static class NodeJsScripts
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class NodeFactAttribute : FactAttribute
 {
-    /// <summary>Looks for node and the packages.</summary>
+    /// <summary>Skips the test unless Node.js and the npm packages are installed.</summary>
     public NodeFactAttribute() => Skip = NodeJsScripts.WhyMissing();
 }
 
@@ -62,6 +62,6 @@ public sealed class NodeFactAttribute : FactAttribute
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class NodeTheoryAttribute : TheoryAttribute
 {
-    /// <summary>Looks for node and the packages.</summary>
+    /// <summary>Skips the theory unless Node.js and the npm packages are installed.</summary>
     public NodeTheoryAttribute() => Skip = NodeJsScripts.WhyMissing();
 }

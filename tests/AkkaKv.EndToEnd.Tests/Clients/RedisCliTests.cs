@@ -115,7 +115,7 @@ public abstract class RedisCliTests(ISharedServer server)
 
     private string[] Arguments(params string[] arguments) => ["-h", "127.0.0.1", "-p", $"{_server.Port}", .. arguments];
 
-    /// <summary>Adds the modes that only work with a single server.</summary>
+    /// <summary>Runs the redis-cli tests against one data node, and adds tests of the modes that only work with a single server.</summary>
     [Collection(SharedNode.Collection)]
     public sealed class OfDataNode(SharedNode node) : RedisCliTests(node)
     {

@@ -29,7 +29,7 @@ internal sealed class RedisOmHashes(RedisConnectionProvider provider)
 
     private async Task CreateAsync()
     {
-        // The library knows a missing index and an existing one by the texts of the errors.
+        // Redis.OM recognises a missing or already existing index by the text of the server's error.
         Assert.False(await provider.Connection.DropIndexAsync(typeof(Employee)));
         Assert.True(await provider.Connection.CreateIndexAsync(typeof(Employee)));
         Assert.False(await provider.Connection.CreateIndexAsync(typeof(Employee)));

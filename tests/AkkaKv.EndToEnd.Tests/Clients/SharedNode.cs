@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>One data node for all tests that only use it, one after another. Each empties it or keeps to keys of its own.</summary>
+/// <summary>A data node that several tests share, one after another. Each test either empties it or uses only its own keys.</summary>
 public sealed class SharedNode : IAsyncLifetime, ISharedServer
 {
     /// <summary>The name of the xunit collection that shares the data node.</summary>

@@ -33,7 +33,7 @@ internal sealed class RandomRedisConf
         "\"{title} {port}\"", "-2", "-5", "na\u00efve",
     ];
 
-    /// <summary>Lines whose values are several words, and directives that are no parameters.</summary>
+    /// <summary>Sample redis.conf lines that have a multi-word value, or whose directive is not a CONFIG parameter.</summary>
     private static readonly string[] Whole =
     [
         "save 900 1", "save 300 10 60 10000", "save \"\"", "save \"3600 1\"", "SAVE 5 0", "client-output-buffer-limit normal 0 0 0",
@@ -83,7 +83,7 @@ internal sealed class RandomRedisConf
         HasUsersFile = _random.Next(8) == 0;
         Lines = [.. Enumerable.Range(0, _random.Next(1, LinesMax))
             .Select(_ => Line().Replace("INCLUDED", included, StringComparison.Ordinal).Replace("DEAD", $"{deadPort}", StringComparison.Ordinal))];
-        // A user can only be declared once, and not beside a file of users.
+        // An ACL user may be declared only once, and not at all if the configuration names an ACL file.
         Lines = [.. Lines.Where(
             (line, at) => !line.StartsWith("user ", StringComparison.Ordinal) || _mayBeWrong || (!HasUsersFile && Array.IndexOf(Lines, line) == at))];
         Options = [.. Enumerable.Range(0, _random.Next(OptionsMax)).SelectMany(_ => Option())];

@@ -28,7 +28,7 @@ public sealed class RedisDirectivesTests : IDisposable
         "dbfilename \"\"", "tls-replication yes", "notify-keyspace-events local", "notify-keyspace-events no",
     ];
 
-    /// <summary>Lines that are more than a parameter with a value, or have an unusual spelling.</summary>
+    /// <summary>Test lines for redis.conf that go beyond one parameter with one value, or that are spelled unusually.</summary>
     private static readonly string[] Special =
     [
         "save \"900 1\"", "save \"900\"", "save", "save 5 1 # c", "save 5 1x", "client-output-buffer-limit \"normal 0 0 0\"", "client-output-buffer-limit",

@@ -248,7 +248,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
         {
             Assert.Equal(RoleSet.Gateway, settings.Roles);
 
-            // Nodes of earlier releases know the role only by its old name.
+            // Nodes of earlier releases know the router role only by its old name, "gateway".
             Assert.Equal("gateway", Assert.Single(ActorSystemConfiguration.Roles(settings)));
         }
     }

@@ -7,7 +7,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
-/// <summary>The rows of <see cref="Setting"/> and reference.conf agree.</summary>
+/// <summary>Tests that the table of settings (<see cref="Setting"/>) matches reference.conf.</summary>
 [Trait(Suites.Name, Suites.Core)]
 public sealed class SettingTableTests
 {

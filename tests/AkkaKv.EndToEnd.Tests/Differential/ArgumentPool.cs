@@ -4,10 +4,10 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Draws arguments: mostly sensible ones, some at the limits, some wrong.</summary>
+/// <summary>Generates random command arguments: mostly sensible ones, some boundary values, and some invalid ones.</summary>
 internal sealed class ArgumentPool(Random random, ReferenceServer? peer = null)
 {
-    /// <summary>The server that gets the commands. Generators draw only what it knows.</summary>
+    /// <summary>The server that will receive the commands. The generators produce only commands that it supports.</summary>
     public ReferenceServer Peer { get; } = peer ?? ReferenceServer.Redis70;
 
     private static readonly string[] Keys = ["a", "b", "c", "k1", "k2", "key:1", "key:2", "{tag}x", "with space", "br[a]cket", "\x00\xff", ""];

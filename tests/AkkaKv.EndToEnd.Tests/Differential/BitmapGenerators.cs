@@ -18,7 +18,7 @@ internal static class BitmapGenerators
         pool => [pool.Word("BITFIELD_RO"), pool.Key(), .. Operations(pool, readOnly: pool.Chance(80))],
     ];
 
-    /// <summary>The operations that Redis 8.8 has beyond 7.0, and values to work on.</summary>
+    /// <summary>Generates the bitmap operations that Redis 8.8 has and 7.0 lacks, and commands that create values for them.</summary>
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Redis8 =
     [
         NewerOperation,

@@ -72,7 +72,7 @@ public sealed partial class BlockingDifferentialTests
                 continue;
             }
 
-            // Redis 8 propagates the commands of streams in forms that our stream does not have.
+            // Redis 8 replicates stream commands in different forms than AkkaKv does.
             foreach (string line in generator.Step(mayWait: free.Length > 1).Where(line => peer == ReferenceServer.Redis70 || line[0] != 'X'))
             {
                 Do(actor, line);

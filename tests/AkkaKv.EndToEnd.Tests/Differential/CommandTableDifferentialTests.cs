@@ -57,7 +57,7 @@ public sealed class CommandTableDifferentialTests
         List<string> wrong = [];
         foreach ((string name, RespValue theirs) in CoreCommands(connection.Ask("COMMAND")))
         {
-            // The peer may be one that lacks the newer option.
+            // Expect the newer arity where it has changed, because the reference server may be too old to have the added option.
             long arity = NewerArities.GetValueOrDefault(name, theirs[1].Integer);
             if (!ours.TryGetValue(name, out RespValue? own))
             {

@@ -9,7 +9,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <summary>CONFIG's parameters against those of the real servers.</summary>
 public sealed class ConfigDifferentialTests
 {
-    /// <summary>Values that hardly any parameter takes.</summary>
+    /// <summary>Unusual values for CONFIG SET, which almost every parameter rejects.</summary>
     private static readonly string[] Odd = ["zz", "-2", "1 2 3", "+1", "01", "1.5"];
 
     /// <summary>Parameters that are fixed only in AkkaKv, depend on Redis's allocator, or are only needed by Redis Cluster.</summary>

@@ -13,7 +13,7 @@ internal static class DifferentialTest
     /// <summary>The distance between the seeds of two rounds.</summary>
     private const int SeedsPerRound = 10_000;
 
-    /// <summary>Seeds 1 and 2, or as many from 1 on as the environment variable says, for a longer search; RESP2 and RESP3 in turn.</summary>
+    /// <summary>The random seeds to test, alternating between RESP2 and RESP3. By default these are 1 and 2; an environment variable can ask for more.</summary>
     public static TheoryData<int, int> Seeds
     {
         get
@@ -29,13 +29,13 @@ internal static class DifferentialTest
         }
     }
 
-    /// <summary>How many lists of commands each seed draws: by the environment variable, for a longer search.</summary>
+    /// <summary>The number of random command lists to generate per seed. An environment variable overrides the given default, for longer test runs.</summary>
     public static int RoundsOr(int otherwise) => Setting(RoundsVariable, otherwise);
 
     /// <summary>Fails when our engine and a real redis-server differ, with the shortest commands that show it.</summary>
     /// <param name="seed">The seed from which the random commands are drawn.</param>
     /// <param name="respVersion">The RESP version, 2 or 3.</param>
-    /// <param name="count">About how many commands a round has; each begins without data, and ends with a look at all data.</param>
+    /// <param name="count">The approximate number of commands per round. Each round starts with empty databases, and ends by comparing all data.</param>
     /// <param name="commands">Generators of one command each.</param>
     /// <param name="readers">Commands that read a whole value, the key left out: GET, SMEMBERS, LRANGE 0 -1.</param>
     public static void Run(

@@ -4,7 +4,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>Draws the hash commands that came after Redis 7.0. A time is either past or far away, so no field expires during a run.</summary>
-/// <remarks>Valkey is not asked for seconds: it rounds them to the nearest, and Redis up.</remarks>
+/// <remarks>Field expiry times are not queried in seconds from Valkey, because it rounds to the nearest second while Redis rounds up.</remarks>
 internal static class FieldExpiryGenerators
 {
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All =
@@ -47,7 +47,7 @@ internal static class FieldExpiryGenerators
         ? [pool.Word("XX"), pool.Word(pool.Pick("GT", "LT"))]
         : NewerStringGenerators.Maybe(pool, 50, "NX", "XX", "GT", "LT");
 
-    /// <summary>Only absolute times: relative ones depend on two clocks and cannot be compared exactly.</summary>
+    /// <summary>Generates an expiry option. Only absolute times are used, because relative ones depend on each server's clock and cannot be compared exactly.</summary>
     private static byte[][] Expiry(ArgumentPool pool, string without) => pool.Random.Next(7) switch
     {
         0 or 1 => [pool.Word("EXAT"), Time(pool, 2_000_000_000)],

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Draws commands on hashes, and a few that give their keys other values.</summary>
+/// <summary>Generates random hash commands, and a few commands that overwrite the hashes' keys with other values.</summary>
 internal static class HashGenerators
 {
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All =

@@ -6,10 +6,10 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>The newer commands about the server and its clients, each against the server that has it.</summary>
+/// <summary>Compares the newer commands that inspect a server and its clients, each with the Redis or Valkey server that supports it.</summary>
 public sealed partial class InspectionDifferentialTests
 {
-    /// <summary>The states of the other connections. The one at index n is called cn, and {n} stands for its id.</summary>
+    /// <summary>The commands that set up each of the other client connections. The connection at index n is named cn, and {n} in a request stands for its client id.</summary>
     private static readonly string[] Others =
     [
         "CLIENT SETINFO LIB-NAME one|CLIENT SETINFO LIB-VER 1.0|SELECT 2",
@@ -142,7 +142,7 @@ public sealed partial class InspectionDifferentialTests
             _connections[^1].Theirs.Ask("CLIENT", "KILL", "ID", $"{_connections[0].TheirId - 1}");
         }
 
-        /// <summary>Sends the lines on the last connection.</summary>
+        /// <summary>Sends the command lines to both servers on the last-opened connection, and compares the replies.</summary>
         public void Compare(IEnumerable<string> lines, Func<RespValue, string> show)
         {
             List<string> differences = [];

@@ -1,6 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Draws non-blocking commands on lists, and a few that give their keys other values.</summary>
+/// <summary>Generates random non-blocking list commands, and a few commands that overwrite the lists' keys with other values.</summary>
 internal static class ListGenerators
 {
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All =
@@ -42,7 +42,7 @@ internal static class ListGenerators
         pool => pool.Chance(30) ? [pool.Word("SET"), pool.Key(), pool.Value()] : [pool.Word("EXPIRE"), pool.Key(), pool.Seconds()],
     ];
 
-    /// <summary>An element; few different ones, so that searches find something.</summary>
+    /// <summary>Picks a list element from only a few distinct values, so that commands that search a list find matches.</summary>
     public static byte[] Element(ArgumentPool pool) => pool.Random.Next(40) switch
     {
         0 => pool.Value(),

@@ -101,7 +101,7 @@ public sealed class NewerCommandDifferentialTests
         "SET" => !Has(request, "GET")
             || !request.Arguments.Zip(request.Arguments.Skip(1)).Any(pair => pair.Second.Length != 16 && (Is(pair.First, "IFDEQ") || Is(pair.First, "IFDNE"))),
 
-        // Cursors and NOVALUES are compared with the other scans.
+        // HSCAN with a cursor other than 0 or with NOVALUES is left out here, because it is compared together with the other scan commands.
         "HSCAN" => !Has(request, "NOVALUES") && request.Arguments is [_, _, [(byte)'0'], ..],
         _ => true,
     };

@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <summary>Draws the string commands that came after Redis 7.0. Values are few, so that comparisons often hold.</summary>
 internal static class NewerStringGenerators
 {
-    /// <summary>The digests of 1 and 2, and one that no value has.</summary>
+    /// <summary>Sample digests for conditional string commands: those of the values "1" and "2", and one that matches no value.</summary>
     private static readonly string[] Digests = ["65cd25028f98f158", "65CD25028F98F158", "fb95a7322f5da314", "zzzzzzzzzzzzzzzz"];
 
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All =

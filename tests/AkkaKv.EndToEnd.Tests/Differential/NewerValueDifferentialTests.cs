@@ -74,7 +74,7 @@ public sealed class NewerValueDifferentialTests
             engine.Execute(request);
         }
 
-        // A result of several batches, in which the first scores are -0.
+        // Store a sorted set that is large enough to be replicated in several batches, and whose first scores are -0.
         engine.Execute(Request.Of(["SADD", "many", .. Enumerable.Range(0, 1100).Select(number => $"m{number}")]));
         engine.Execute(Request.Of("ZUNIONSTORE", "zeros", "1", "many", "WEIGHTS", "-0", "AGGREGATE", "COUNT"));
         foreach (Request[] commands in engine.Propagated().Chunk(100))

@@ -20,7 +20,7 @@ internal static class PeerSyntax
             && !NewerTokens(row.Arguments, version).Intersect(request.Skip(1), StringComparer.OrdinalIgnoreCase).Any();
     }
 
-    /// <summary>Whether something that exists since <paramref name="since"/> is missing at that version.</summary>
+    /// <summary>Whether a command or option introduced in version <paramref name="since"/> is too new for the given Redis version.</summary>
     public static bool IsNewer(string since, RedisVersion version) => Version.TryParse(since, out Version? first) && first > Version.Parse(version.Number());
 
     /// <summary>
@@ -36,7 +36,7 @@ internal static class PeerSyntax
         }
         else if (name == "BITCOUNT" && arguments.Count == 3 && DecimalNumber.TryParse(arguments[2], out _) != (peer == ReferenceServer.Valkey))
         {
-            // Only Valkey takes a start without an end, and it has another error than Redis for a bad one.
+            // Add the end of the range. Only Valkey accepts a start without an end, and its error for an invalid start differs from Redis's.
             arguments.Add("-1"u8.ToArray());
         }
         else if (name == "LSET" && arguments.Count > 2 && peer != ReferenceServer.Redis70 && DecimalNumber.TryParse(arguments[2], out long index)

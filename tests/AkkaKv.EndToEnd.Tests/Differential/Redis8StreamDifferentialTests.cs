@@ -17,7 +17,7 @@ public sealed class Redis8StreamDifferentialTests
     private const int DatabasesUsed = 5;
     private const long ToleranceMs = 60_000;
 
-    /// <summary>Fields that neither propagated commands nor RDB type 19 carry, or that depend on the node layout.</summary>
+    /// <summary>The XINFO fields that a copy of a stream need not match: neither replication nor RDB type 19 transfers them, or they depend on the radix tree's layout.</summary>
     private static readonly string[] NotCopied = ["radix-tree-keys", "radix-tree-nodes", "active-time", "iids-added", "iids-duplicates"];
 
     public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
@@ -158,7 +158,7 @@ public sealed class Redis8StreamDifferentialTests
         }
     }
 
-    /// <summary>The order of nacked entries and the idempotent ids show only when they are used.</summary>
+    /// <summary>Compares the order of entries released by XNACK, and the ids remembered for idempotent XADD. Both are visible only through commands that use them.</summary>
     private static void CompareClaims(Func<string[], RespValue> expected, Func<string[], RespValue> actual)
     {
         foreach (string key in Streams(expected, actual))

@@ -34,7 +34,7 @@ public sealed class ScriptDifferentialTests
         using RealRedis redis = new(peer);
         DifferentialRun run = new(redis, respVersion, ["GET"]);
 
-        // With a newer peer the stream is replayed and compared with the data, which a script can make differ on purpose.
+        // For servers newer than Redis 7.0, the replication stream is replayed and compared with the data. So skip scripts that turn replication off with REPL_NONE.
         IEnumerable<string> scripts = ReadScripts(file)
             .Where(script => peer == ReferenceServer.Redis70 || !script.Contains("REPL_NONE", StringComparison.Ordinal));
         Step[] steps = [.. scripts.Select(script => new Step([Request.Of("EVAL", script, "2", "k1", "k2", "first", "2")]))];

@@ -3,7 +3,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <summary>Draws DUMP and RESTORE with payloads of every type, good and damaged ones, and all options.</summary>
 internal static class SerializationGenerators
 {
-    /// <summary>The generators over payloads that a real Redis has made.</summary>
+    /// <summary>Returns command generators that use DUMP payloads made by a real Redis.</summary>
     /// <param name="payloads">Payloads that DUMP returned on a real Redis.</param>
     public static Func<ArgumentPool, IEnumerable<byte[]>>[] All(byte[][] payloads) =>
     [

@@ -37,7 +37,7 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
         ("without a subcommand it lists each server's own table", ["command"]),
     ];
 
-    /// <summary>A control: a failure here is not the router's fault.</summary>
+    /// <summary>Runs the sessions against a data node without a router, as a control: a failure here cannot be the router's fault.</summary>
     [RequiresProgram("redis-server")]
     public async Task A_data_node_does_what_redis_server_does()
     {

@@ -51,7 +51,7 @@ internal static class SetGenerators
         pool => pool.Chance(20) ? [pool.Word("SET"), pool.Key(), pool.Value()] : [pool.Word("EXPIRE"), pool.Key(), pool.Seconds()],
     ];
 
-    /// <summary>Whether the command, with other arguments, could make the two sides differ by chance.</summary>
+    /// <summary>Whether changing the command's arguments could make its result random, so that Redis and AkkaKv would differ by chance.</summary>
     public static bool IsFragile(List<byte[]> arguments)
     {
         Request request = new([.. arguments]);

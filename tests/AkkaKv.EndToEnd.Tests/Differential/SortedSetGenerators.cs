@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Draws commands on sorted sets, and a few that give their keys other values.</summary>
+/// <summary>Generates random sorted-set commands, and a few commands that overwrite the sorted sets' keys with other values.</summary>
 internal static class SortedSetGenerators
 {
     private static readonly string[] Scores =
@@ -72,7 +72,7 @@ internal static class SortedSetGenerators
         pool => pool.Chance(50) ? [pool.Word("RENAME"), pool.Key(), pool.Key()] : [pool.Word("MOVE"), pool.Key(), pool.Number(0, 4)],
     ];
 
-    /// <summary>The options that Redis 8.8 has beyond 7.0.</summary>
+    /// <summary>Generates commands with the sorted-set options that Redis 8.8 has and 7.0 lacks.</summary>
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Redis8 =
     [
         pool => [pool.Word(pool.Pick<string>("ZRANK", "ZREVRANK")), pool.Key(), Member(pool), pool.Word("WITHSCORE")],

@@ -2,7 +2,7 @@ using AkkaKv.Commands;
 
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
-/// <summary>A real server that tests compare with. <c>tests/install-peers</c> provides the newer two under these names.</summary>
+/// <summary>A real Redis or Valkey server that tests compare with. <c>tests/install-peers</c> installs Redis 8.8 and Valkey under the executable names used here.</summary>
 /// <param name="Server">The name of the server's executable.</param>
 /// <param name="Cli">The name of the server's command-line client.</param>
 /// <param name="Version">The <c>redis-version</c> setting at which AkkaKv is compared with this server.</param>
@@ -20,6 +20,6 @@ internal sealed record ReferenceServer(string Server, string Cli, RedisVersion V
 
     public static ReferenceServer Valkey { get; } = new(ValkeyServer, ValkeyCli, RedisVersion.Redis88);
 
-    /// <summary>The peer with this server program, for theories.</summary>
+    /// <summary>Finds the reference server by the name of its executable, which is how xunit theories identify it.</summary>
     public static ReferenceServer Of(string server) => ((ReferenceServer[])[Redis70, Redis88, Valkey]).Single(peer => peer.Server == server);
 }

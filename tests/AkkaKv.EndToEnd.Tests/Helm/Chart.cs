@@ -9,7 +9,7 @@ internal static class Chart
 {
     public static string Folder { get; } = Path.GetFullPath(Path.Combine(Here(), "../../../docker/helm/akkakv"));
 
-    /// <summary>Helm's option for a file of the folder Values.</summary>
+    /// <summary>Returns Helm's <c>--values</c> option for the named YAML file in the Values folder.</summary>
     public static string Values(string name) => $"--values={Here()}/Values/{name}.yaml";
 
     public static Task<(int ExitCode, string Output)> TryRenderAsync(string release, params string[] options) =>

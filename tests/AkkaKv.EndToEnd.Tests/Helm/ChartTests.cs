@@ -3,7 +3,7 @@ using AkkaKv.Server.Local;
 
 namespace AkkaKv.EndToEnd.Tests.Helm;
 
-/// <summary>What can be known of the chart without a cluster. tests/kubernetes installs it.</summary>
+/// <summary>Checks the Helm chart as far as possible without a Kubernetes cluster. The tests in tests/kubernetes install it in one.</summary>
 public sealed class ChartTests
 {
     private static readonly Dictionary<string, string> Pod = new() { ["POD_NAME"] = "kv-akkakv-sentinel-0", ["POD_IP"] = "127.0.0.1" };

@@ -154,7 +154,7 @@ public sealed class DataDirectoryTests : IDisposable
         }
     }
 
-    /// <summary>Puts a node's files where Redis would have them; returns what is there.</summary>
+    /// <summary>Makes a backup by putting a node's data files where Redis would keep them, and returns a description of that directory's content.</summary>
     private async Task<string> BackupAsync(string value, string appendOnly)
     {
         using var source = new TestDirectory();

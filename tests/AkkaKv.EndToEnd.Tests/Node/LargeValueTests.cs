@@ -75,7 +75,7 @@ public sealed class LargeValueTests
                 ["SET", "key", value], ["MULTI"], ["GET", "key"], ["SETRANGE", "key", "1", "#"], ["GET", "key"], ["EXEC"], ["GETDEL", "key"], ["GET", "key"],
             ];
 
-            // Nothing is read before everything is sent and executed as far as the server lets it.
+            // Send all requests before reading any reply, so that the server executes as many as it can while its replies are unread.
             foreach (string[] request in requests)
             {
                 await client.SendAsync(request);

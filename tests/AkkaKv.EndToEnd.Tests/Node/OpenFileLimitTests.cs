@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Node;
 
-/// <summary>A node that may open few files, or no more at all.</summary>
+/// <summary>Tests a node whose limit on open files is low or already reached.</summary>
 public sealed class OpenFileLimitTests : IDisposable
 {
     private readonly TestDirectory _directory = new();

@@ -47,7 +47,7 @@ public sealed class AlertMetricsTests(SharedCluster shared)
         int nodePort = FreePorts.One(), followerPort = FreePorts.One();
         using DataNode node = await DataNode.StartAsync(authority.Settings(FreePorts.One(), $"akkakv.http.port={nodePort}"));
 
-        // A kind of error is exported once it has happened.
+        // The metric for a kind of error is exported only after such an error has occurred.
         await node.CallAsync("CONFIG", "SET", "maxmemory", "1");
         Assert.StartsWith("OOM", (await node.CallAsync("SET", "key", "value")).Text);
         await node.CallAsync("CONFIG", "SET", "maxmemory", "0");

@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Operations;
 
-/// <summary>The alert rules, on made-up series.</summary>
+/// <summary>Tests the Prometheus alert rules against synthetic time series.</summary>
 public sealed class AlertRuleTests
 {
     [RequiresProgram("promtool")]

@@ -15,7 +15,7 @@ internal static class AlertRules
     /// <summary>The text of each rule from its name on, without comments.</summary>
     public static string[] Read() => Regex.Replace(File.ReadAllText(RulesFile), "#.*", "").Split("- alert: ")[1..];
 
-    /// <summary>The metrics that a rule reads, each with the text between its braces.</summary>
+    /// <summary>The metrics that a Prometheus alert rule reads, each with its label selector.</summary>
     public static IEnumerable<(string Metric, string Matchers)> Selectors(string rule) =>
         Regex.Matches(rule, @"\b(up|redis_\w+|akkakv_\w+|\w+(?=\{))\b(?:\{(.*?)\})?").Select(match => (match.Groups[1].Value, match.Groups[2].Value));
 

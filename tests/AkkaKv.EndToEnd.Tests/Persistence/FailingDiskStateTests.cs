@@ -140,7 +140,7 @@ public sealed class FailingDiskStateTests : IDisposable
         Assert.NotEqual(nodes, File.ReadAllText(cluster));
     }
 
-    /// <summary>For each operation: the command that writes the file answers an error and leaves the file, and writes it when the disk works again.</summary>
+    /// <summary>Makes each disk operation fail in turn. Asserts that the command that saves the file reports an error and leaves the file unchanged, and succeeds once the disk works again.</summary>
     private static async Task AssertReportedAsync(FailingDisk disk, int port, string path, Func<string, string[]> change, string[] save)
     {
         var number = 70_000;

@@ -82,7 +82,7 @@ internal sealed class HostileMaster : IDisposable
 
     public void Dispose() => _listener.Stop();
 
-    /// <summary>Requests are arrays, and only the lines with command names matter.</summary>
+    /// <summary>Answers a replica's handshake until it sends PSYNC. The requests are RESP arrays, but only the lines with command names are examined.</summary>
     private static async Task AnswerUntilPsyncAsync(NetworkStream stream, CancellationToken stop)
     {
         using var reader = new StreamReader(stream, Encoding.Latin1, leaveOpen: true);

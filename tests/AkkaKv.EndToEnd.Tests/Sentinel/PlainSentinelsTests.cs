@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Sentinel;
 
-/// <summary>Sentinels without a cluster and without declared voters, over data nodes of ours without a cluster.</summary>
+/// <summary>Tests sentinels that join no cluster and have no configured list of voters, watching AkkaKv data nodes that join no cluster either.</summary>
 public sealed class PlainSentinelsTests
 {
     [Fact]

@@ -32,7 +32,7 @@ public sealed class ClusterAdministrationTests
         await SaysAsync(0, "is a replica now", "drain", At(first));
         Assert.Equal("master", await RespConnection.InfoAsync(first + 1, "replication", "role"));
 
-        // Without its replica the second shard cannot do without its master.
+        // Once its replica is gone, the second shard cannot keep working if its master stops.
         await LocalCluster.KillAsync(second + 1);
         await Eventually.TrueAsync(
             "the replica is missed", async () => (await RespConnection.OnceAsync(second, "CLUSTER", "NODES")).Text.Contains("fail", StringComparison.Ordinal));

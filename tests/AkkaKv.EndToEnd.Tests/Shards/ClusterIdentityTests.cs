@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>Which nodes belong to a cluster, in the smallest clusters that show it: one sentinel and one data node.</summary>
+/// <summary>Tests which nodes are accepted as members of a cluster, using minimal clusters of one sentinel and one data node.</summary>
 public sealed class ClusterIdentityTests : IDisposable
 {
     private const int Sentinel = 0;

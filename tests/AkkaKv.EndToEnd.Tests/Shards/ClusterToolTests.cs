@@ -31,7 +31,7 @@ public sealed class ClusterToolTests : IDisposable
 
     private static string At(int port) => $"127.0.0.1:{port}";
 
-    /// <summary>Every other key is in slot 0, which moves away and back.</summary>
+    /// <summary>Returns the key with the given number. Even-numbered keys are in hash slot 0, which the test moves to another master and back.</summary>
     private static string KeyOf(int number) => number % 2 == 0 ? $"{{06S}}{number}" : $"key:{number}";
 
     private static async Task<string> RunAsync(string tool, params string[] arguments)

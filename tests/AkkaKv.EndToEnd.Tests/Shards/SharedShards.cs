@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>Three masters with a replica each, for the tests of clients, one after another.</summary>
+/// <summary>A cluster of three masters with one replica each, which the client tests share one after another.</summary>
 public sealed class SharedShards : IAsyncLifetime, ISharedServer
 {
     /// <summary>The name of the xunit collection that shares the sharded cluster.</summary>

@@ -195,7 +195,7 @@ public sealed class TlsPortTests(TlsNode node) : IClassFixture<TlsNode>
     {
         try
         {
-            // An alert of TLS may come first; it is no reply.
+            // The server may send a TLS alert first, which does not count as a reply.
             await connection.ReceiveAsync();
             Assert.Fail("the server has answered");
         }

@@ -48,7 +48,7 @@ public sealed class TlsSettingsTests : IDisposable
         Assert.Equal("PONG", (await before.CallAsync("PING")).Text);
         Assert.DoesNotContain("secret-of-the-key", (await node.CallAsync("CONFIG", "GET", "*")).Items.Select(item => item.Text));
 
-        // A certificate without its key, a file that is not there, a file that is no certificate.
+        // CONFIG SET must refuse each of these certificate files: one that does not match the private key, a missing file, and a file that holds no certificate.
         foreach (var wrong in (string[])[_authority.Node.CertFile, Path.Combine(_authority.Folder, "missing"), fresh.KeyFile])
         {
             var error = await node.CallAsync("CONFIG", "SET", "timeout", "77", "tls-cert-file", wrong);
@@ -59,7 +59,7 @@ public sealed class TlsSettingsTests : IDisposable
         Assert.Equal(fresh.CertFile, (await node.CallAsync("CONFIG", "GET", "tls-cert-file"))[1].Text);
         Assert.Equal("0", (await node.CallAsync("CONFIG", "GET", "timeout"))[1].Text);
 
-        // A file that is replaced is read again, as tools do that renew certificates.
+        // Overwrite the certificate files in place, as renewal tools do. CONFIG SET with the same path must then reload them.
         var replaced = _authority.Issue("replaced");
         File.Copy(replaced.CertFile, fresh.CertFile, overwrite: true);
         File.Copy(replaced.KeyFile, fresh.KeyFile, overwrite: true);

@@ -44,7 +44,7 @@ internal sealed class ExpectedPushes(SessionOptions options)
         }
     }
 
-    /// <summary>The router may invalidate a key once more.</summary>
+    /// <summary>Allows the router to send one extra cache invalidation for the key.</summary>
     public void Allow(byte[] key) => _allowed[Request.Quote(key)] = _allowed.GetValueOrDefault(Request.Quote(key)) + 1;
 
     /// <summary>Whether the router's push was expected.</summary>

@@ -1,6 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>A real or simulated server, and the time that passes while its clients wait.</summary>
+/// <summary>A real or simulated server that test sessions connect to. It also lets real or simulated time pass while its clients wait.</summary>
 internal interface ISessionServer
 {
     ISessionSocket Connect();

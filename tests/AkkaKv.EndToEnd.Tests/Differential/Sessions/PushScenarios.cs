@@ -5,7 +5,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 /// <summary>Scenarios with server pushes: pub/sub, keyspace events and client-side caching.</summary>
 internal sealed class PushScenarios(ArgumentPool pool)
 {
-    /// <summary>The beginning of the messages that must arrive in the order in which they were published.</summary>
+    /// <summary>The prefix that marks pub/sub messages that must arrive in the order in which they were published.</summary>
     public const string Ordered = "ordered";
 
     public const string InvalidationChannel = "__redis__:invalidate";

@@ -13,7 +13,7 @@ internal sealed record Frame(byte[] Bytes, RespValue Value)
     public override string ToString() => Text[..Math.Min(ShownBytesMax, Bytes.Length)].Replace("\r\n", " ", StringComparison.Ordinal);
 }
 
-/// <summary>A client's connection to one of the two servers.</summary>
+/// <summary>A test client's connection to either the router or the reference server that it is compared with.</summary>
 internal sealed class SessionConnection(ISessionServer server) : IDisposable
 {
     private readonly ISessionSocket _socket = server.Connect();
@@ -87,7 +87,7 @@ internal sealed class SessionConnection(ISessionServer server) : IDisposable
         return frames;
     }
 
-    /// <summary>The replies to requests that have one each; fewer if the connection ends or they do not come.</summary>
+    /// <summary>Reads the replies to requests that get exactly one reply each. Returns fewer if the connection closes or the wait times out.</summary>
     public List<Frame> Ask(IReadOnlyList<Request> requests)
     {
         SendAtOnce(requests);

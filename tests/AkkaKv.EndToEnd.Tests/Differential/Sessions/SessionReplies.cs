@@ -21,7 +21,7 @@ internal static class SessionReplies
                 return value.Text.Split(' ')[0];
             }
 
-            // Of several prefixes that overlap with a new one, each server names the first in its own order.
+            // Drop the prefix that this CLIENT TRACKING error names. If several existing prefixes overlap with the new one, the servers may name different ones.
             return reply.Text.Split("with an existing prefix")[0];
         }
 

@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 /// </summary>
 internal sealed class SessionRun(ISessionServer singleServer, ISessionServer routerServer, SessionOptions options) : IDisposable
 {
-    /// <summary>Broadcast invalidations leave at the end of a pipeline, and these commands decide whether they still reach a connection.</summary>
+    /// <summary>The commands that can change whether a connection receives broadcast cache invalidations, which are sent only at the end of a pipeline.</summary>
     private static readonly string[] ChangeDelivery = ["RESET", "QUIT", "HELLO", "SUBSCRIBE", "UNSUBSCRIBE", "PSUBSCRIBE", "PUNSUBSCRIBE", "SSUBSCRIBE",
         "SUNSUBSCRIBE"];
 
@@ -20,7 +20,7 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
     /// <summary>How many requests the router got from the session's clients.</summary>
     public int Requests { get; private set; }
 
-    /// <summary>The steps up to the first difference.</summary>
+    /// <summary>The session steps that were executed, up to the first difference between the router and the reference server.</summary>
     public List<SessionStep> Played { get; } = [];
 
     /// <summary>Returns the first difference, if any.</summary>
