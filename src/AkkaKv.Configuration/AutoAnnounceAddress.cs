@@ -74,7 +74,7 @@ internal static class AutoAnnounceAddress
             }
             catch (SocketException)
             {
-                // There is no route to this address of the seed.
+                // This machine has no network route to this address of the seed node.
             }
         }
 

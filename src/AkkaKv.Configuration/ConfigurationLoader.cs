@@ -18,7 +18,7 @@ internal sealed record LoadedConfiguration
     /// <summary>The node's settings in typed form.</summary>
     public required NodeSettings? Settings { get; init; }
 
-    /// <summary>The settings of the actor system that were given, for <c>ActorSystem.Create</c>.</summary>
+    /// <summary>The Akka.NET settings from the user's configuration, to be passed to <c>ActorSystem.Create</c>.</summary>
     public required Config Akka { get; init; }
 
     /// <inheritdoc cref="SettingLocations.CutByComment"/>
@@ -314,7 +314,7 @@ internal static partial class ConfigurationLoader
         return where is null ? $"{problem.Path}: {problem.Message}" : $"{where}: {problem.Path}: {problem.Message}";
     }
 
-    /// <summary>The parser says "Line 3, column 5: …"; editors and compilers say file:3:5.</summary>
+    /// <summary>Convert the HOCON parser's "Line 3, column 5: …" to the file:3:5 format that editors and compilers use.</summary>
     private static string SyntaxError(string file, string message)
     {
         Match position = LineAndColumn().Match(message);

@@ -154,7 +154,7 @@ internal sealed class HoconLocator
         return text;
     }
 
-    /// <summary>Skips one value, which may be several joined ones; keys inside objects are reported.</summary>
+    /// <summary>Skips one HOCON value, which may be a concatenation of several values. Keys inside its objects are still reported.</summary>
     private void Value(string path)
     {
         while (!AtEnd && Current is not ('\n' or ',' or '}' or ']') && !AtComment)

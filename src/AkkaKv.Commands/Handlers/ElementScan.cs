@@ -68,7 +68,7 @@ internal sealed class ElementScan
     public bool Matches(ReadOnlySpan<byte> element) =>
         _patternArgument == 0 || GlobPattern.IsMatch(_context.Args[_patternArgument], element);
 
-    /// <summary>Counts the items of the reply that were written for an element.</summary>
+    /// <summary>Counts the reply items that were written for one scanned element.</summary>
     public void Wrote(int items) => _written += items;
 
     /// <summary>Whether the scan continues after a step that returned this cursor.</summary>

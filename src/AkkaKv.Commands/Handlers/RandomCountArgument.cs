@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Handlers;
 /// <summary>The count argument of SRANDMEMBER, HRANDFIELD and ZRANDMEMBER. A negative count draws exactly that many elements, with repetition.</summary>
 internal static class RandomCountArgument
 {
-    // The most draws with repetition. Redis has no limit, so a huge count fills its memory and blocks other clients.
+    // The most random elements that a negative count may request. Redis has no limit, so a huge count fills its memory and blocks other clients.
     private const long RepetitionsMax = 1 << 24;
 
     /// <summary>Reads the count, the third argument; on failure the error is written.</summary>

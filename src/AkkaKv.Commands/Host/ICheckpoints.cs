@@ -16,6 +16,6 @@ public interface ICheckpoints
     /// <summary>Releases the write replies that were held for the checkpoint of a session that has closed.</summary>
     void Forget(ClientSession session);
 
-    /// <summary>Lists the masters and data nodes, also to the client of a router.</summary>
+    /// <summary>Lists the cluster's masters and data nodes, even if the client is connected through a router.</summary>
     void ListNodes(ClientSession session);
 }

@@ -60,7 +60,7 @@ public interface IReplicationControl
     /// </summary>
     string? ReplicaOf(string? host, int port);
 
-    /// <summary>REPLICAOF with an address, from this session: an operator may name a master of another cluster, a sentinel may not.</summary>
+    /// <summary>Runs REPLICAOF with an address on behalf of a session. An operator may name a master of another cluster, but a sentinel may not.</summary>
     string? ReplicaOf(ClientSession by, string host, int port) => ReplicaOf(host, port);
 
     /// <summary>Called when REPLICAOF names the current master: a replica that failed to load its data retries at once.</summary>
@@ -195,7 +195,7 @@ public sealed record ReplicationFacts
     /// <summary>The attached replicas.</summary>
     public IReadOnlyList<ReplicaFacts> Replicas { get; init; } = [];
 
-    /// <summary>The lease by which a master of a cluster writes; null: none is needed.</summary>
+    /// <summary>The state of the lease that permits a cluster's master to accept writes; null if no lease is needed.</summary>
     public LeaseFacts? Lease { get; init; }
 
     /// <summary>The state of the shard's quorum; null if the shard has no quorum.</summary>

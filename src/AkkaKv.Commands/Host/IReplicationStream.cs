@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Host;
 
-/// <summary>Where propagated writes go: the replication buffer, the append-only file.</summary>
+/// <summary>The destination of propagated writes, which feeds the replication buffer and the append-only file.</summary>
 public interface IReplicationStream
 {
     /// <summary>
@@ -18,7 +18,7 @@ public interface IReplicationStream
     /// </summary>
     bool HasConsumers(bool isReplica) => !isReplica;
 
-    /// <summary>Everything that one request propagated has been appended: the offset now lies between commands.</summary>
+    /// <summary>Reports that everything one request propagated has been appended, so the replication offset is now at a command boundary.</summary>
     void EndOfCommand()
     {
     }

@@ -182,7 +182,7 @@ public interface IServerControl
     /// <summary>The handler of CHECKPOINT; null if this host does not serve the command.</summary>
     ICheckpoints? Checkpoints => null;
 
-    /// <summary>The tasks of CLUSTER MIGRATION; null: this host moves no slots.</summary>
+    /// <summary>The slot migration tasks that CLUSTER MIGRATION manages; null if this server cannot move slots.</summary>
     ISlotMigrationTasks? SlotTasks => null;
 
     /// <summary>The slot moves that this node has started, newest first.</summary>
@@ -298,10 +298,10 @@ public sealed record PersistenceFacts
     /// <summary>How many saves succeeded since the start.</summary>
     public long Saves { get; init; }
 
-    /// <summary>Keys loaded from the file at the start.</summary>
+    /// <summary>The number of keys loaded from the snapshot file at startup.</summary>
     public long LoadedKeys { get; init; }
 
-    /// <summary>Keys of the file that had expired at the start.</summary>
+    /// <summary>The number of keys in the snapshot file that had already expired at startup.</summary>
     public long ExpiredKeysAtLoad { get; init; }
 }
 

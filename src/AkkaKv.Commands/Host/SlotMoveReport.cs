@@ -10,13 +10,13 @@ namespace AkkaKv.Commands.Host;
 /// <param name="Message">Why the slot move failed; empty if it did not.</param>
 /// <param name="KeysSent">The number of keys sent to the target.</param>
 /// <param name="BytesLeft">The bytes not yet sent to the slot move's target.</param>
-/// <param name="PauseMs">How long requests for the slots had to wait at the end.</param>
+/// <param name="PauseMs">How long requests for the moving hash slots were held during the final step of the move.</param>
 public sealed record SlotMoveReport(
     SlotMove Move, long CreatedAtMs, long ChangedAtMs, string State, string Message, long KeysSent, long BytesLeft, long PauseMs)
 {
     /// <summary>Whether the source is still checking that the target accepts its login and has room for the keys.</summary>
     public bool IsBeingChecked { get; init; }
 
-    /// <summary>The id of the target's CLUSTER MIGRATION IMPORT; null: the move was asked for here.</summary>
+    /// <summary>The task id of the CLUSTER MIGRATION IMPORT that the target shard ran; null if the slot move was requested on this node.</summary>
     public string? TaskId { get; init; }
 }

@@ -42,7 +42,7 @@ internal sealed class MigratingKeys
 
         foreach (MigratingKey key in migration.Keys)
         {
-            // A key that is named twice is sent twice, and guarded once.
+            // If MIGRATE names a key twice, the key is sent twice but registered as migrating only once.
             _count += _byDatabase[migration.DatabaseIndex].TryAdd(key.Name, key) ? 1 : 0;
         }
     }

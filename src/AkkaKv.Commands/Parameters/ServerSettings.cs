@@ -115,7 +115,7 @@ public sealed class ServerSettings : ISettingValues
     public bool IsNeverPromoted { get; set; }
 
     /// <summary>The priority by which the sentinels choose a replica to promote; 0 means never.</summary>
-    /// <param name="isInCluster">Whether there are shards; without them the cluster's settings mean nothing, as in Redis.</param>
+    /// <param name="isInCluster">Whether the server is part of a sharded cluster. If not, the cluster settings have no effect, as in Redis.</param>
     public int PromotionPriority(bool isInCluster) => isInCluster && IsNeverPromoted ? 0 : ReplicaPriority;
 
     /// <summary><c>cluster-require-full-coverage</c>: while one shard has no master, no other one serves either.</summary>

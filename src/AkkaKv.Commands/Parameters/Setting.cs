@@ -152,7 +152,7 @@ public static class Setting
     public static readonly Setting<long> StreamNodeMaxEntries =
         Row("stream-node-max-entries", Number(0), s => s.Encodings.StreamNodeMaxEntries, (s, v) => s.Encodings.StreamNodeMaxEntries = v);
 
-    // Idempotent XADD: the defaults of new streams.
+    // Settings for the default idempotency limits of new streams, which XADD's IDMP option uses.
     public static readonly Setting<int> StreamIdmpDurationSeconds = Row("stream-idmp-duration", Whole(1, 86_400), 100);
     public static readonly Setting<int> StreamIdmpMaxSize = Row("stream-idmp-maxsize", Whole(1, 10_000), 100);
 
@@ -160,7 +160,7 @@ public static class Setting
     public static readonly Setting<int> SearchTimeoutMs = Row("search-timeout", Whole(0), 10_000);
     public static readonly Setting<int> SearchDefaultDialect = Row("search-default-dialect", Whole(1, 4), 1);
 
-    // Bloom and cuckoo filters: the defaults of new ones, and the number of sub-filters at which a cuckoo filter takes no more items.
+    // Settings for the defaults of new Bloom and cuckoo filters, and for the number of sub-filters at which a cuckoo filter accepts no more items.
     public static readonly Setting<double> BloomErrorRate = Row("bf-error-rate", Probability, 0.01);
     public static readonly Setting<int> BloomCapacity = Row("bf-initial-size", Whole(1, FilterLimits.CapacityMax), 100);
     public static readonly Setting<int> BloomExpansion = Row("bf-expansion-factor", Whole(0, FilterLimits.ExpansionMax), 2);

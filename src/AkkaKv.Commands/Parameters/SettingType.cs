@@ -22,7 +22,7 @@ public abstract record SettingType
     public string? RefusalOfRedis70 { get; init; }
 }
 
-/// <summary>A <see cref="SettingType"/> with its conversions.</summary>
+/// <summary>A <see cref="SettingType"/> together with the functions that parse and format its values.</summary>
 /// <param name="Parse">Parses a setting's value from the text of CONFIG SET.</param>
 /// <param name="Show">Formats a setting's value for CONFIG GET.</param>
 /// <param name="Read">Reads a setting's value from a HOCON path; null if the setting's section reads it in a format of its own.</param>

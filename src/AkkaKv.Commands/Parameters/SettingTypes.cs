@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>The types that the rows of <see cref="Setting"/> can have.</summary>
+/// <summary>The value types that a <see cref="Setting"/> can have.</summary>
 internal static class SettingTypes
 {
     public static readonly SettingType<bool> YesNo = OneOf(("yes", true), ("no", false)) with
@@ -149,7 +149,7 @@ internal static class SettingTypes
         value => Array.Find(choices, choice => EqualityComparer<T>.Default.Equals(choice.Value, value)).Word,
         (source, path) => source.Choice(path, choices));
 
-    /// <summary>Redis's error for a value that is not one of these words.</summary>
+    /// <summary>Builds Redis's error for a setting value that is not one of the allowed words.</summary>
     public static string NotOneOf(params IEnumerable<string> words) => "argument(s) must be one of the following: " + string.Join(", ", words);
 
     public static SettingType<int> Whole(int min, int max = int.MaxValue) => Counted(min, max, number => (int)number, value => value);

@@ -37,7 +37,7 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
         }
     }
 
-    /// <summary>Replicates a routed SCRIPT FLUSH.</summary>
+    /// <summary>Sends a SCRIPT FLUSH that arrived through a router on to the replicas.</summary>
     public void Flushed(ClientSession by)
     {
         if (by.IsRouted && engine.MaySendToReplicas)

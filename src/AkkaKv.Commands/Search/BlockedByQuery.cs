@@ -4,13 +4,13 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>The state of a client that waits for a query running in slices.</summary>
+/// <summary>The state of a client that waits for a search query, which runs in short time slices between other requests.</summary>
 internal sealed record BlockedByQuery(RunningQuery Query, CommandRow Row, OwnedArguments Request) : BlockedState
 {
     /// <inheritdoc/>
     public override bool CanBeUnblocked => false;
 
-    /// <summary>The total run time of the query's slices.</summary>
+    /// <summary>The total run time of the search query over all its time slices.</summary>
     public long Nanoseconds { get; set; }
 
     /// <summary>The query's node in the scheduler's round-robin list.</summary>

@@ -13,7 +13,7 @@ public sealed class IndexCatalog : IDisposable
     /// <summary>The maximum number of search indexes on a server, and also of aliases.</summary>
     public const int CountMax = 10_000;
 
-    // The managed objects and buffers of an index, measured with one TEXT field.
+    // The estimated memory of a search index's managed objects and buffers, measured on an index with one TEXT field.
     private const long IndexOverheadBytes = 40 * 1024;
 
     private readonly CommandEngine _engine;

@@ -97,7 +97,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
             _withWork.Enqueue(entry);
         }
 
-        // Only the initial build and graph linking must keep pace with requests. Other work can wait for the cron.
+        // Only an index's initial build and the linking of new vectors into its graph must keep pace with requests. Other index work can wait for the periodic timer.
         if (!entry.IsBuilt || entry.HasGraph)
         {
             engine.BackgroundWork.Wake();

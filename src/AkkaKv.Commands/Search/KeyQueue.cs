@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>Copies of key names, first in, first out, in one buffer that is used again when the queue has run empty.</summary>
+/// <summary>A first-in, first-out queue of key names. The names are copied into one buffer, which is reused once the queue is empty.</summary>
 internal sealed class KeyQueue
 {
     private const int LargestKept = 64 * 1024;

@@ -78,7 +78,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
         engine.Housekeeping.RequestTurn();
     }
 
-    /// <summary>The scope of a query that searches all slots.</summary>
+    /// <summary>Returns the scope for a search query that covers all hash slots.</summary>
     public QueryScope ScopeOf(ReplyWriter reply, long nowMs) => new() { NowMs = nowMs, Reply = reply, Memory = Memory };
 
     /// <summary>Runs one step of one pending query; false if no query is pending.</summary>
@@ -108,7 +108,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
         }
     }
 
-    /// <summary>Whether a query has got its reply since the last call.</summary>
+    /// <summary>Whether any waiting search query has been answered since this method was last called.</summary>
     public bool TakeHasFinished()
     {
         bool hasFinished = _hasFinished;

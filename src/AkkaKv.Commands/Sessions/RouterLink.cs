@@ -6,7 +6,7 @@ public enum RouterLinkRole
     /// <summary>The router's connection is shared by many clients, or used by the router itself.</summary>
     Shared,
 
-    /// <summary>The router's connection is dedicated to one client, which CLIENT LIST shows on another shard.</summary>
+    /// <summary>The router's connection is dedicated to one client, and another shard is responsible for showing that client in CLIENT LIST.</summary>
     Extra,
 
     /// <summary>The router's connection is dedicated to one client, which CLIENT LIST shows on this shard.</summary>
@@ -27,6 +27,6 @@ public sealed class RouterLink(string address, string localAddress)
     /// <summary>What the connection is used for.</summary>
     public RouterLinkRole Role { get; internal set; }
 
-    /// <summary>The running command repeats one that another master has accepted.</summary>
+    /// <summary>Whether the router is replaying a command that another master has already accepted.</summary>
     internal bool IsReplaying { get; set; }
 }

@@ -69,6 +69,6 @@ public sealed class SessionRegistry
         }
     }
 
-    /// <summary>The open connections without a copy: none may be added or removed while they are walked.</summary>
+    /// <summary>Enumerates the open connections without copying the list. No connection may be added or removed during the enumeration.</summary>
     internal Dictionary<long, ClientSession>.ValueCollection InAnyOrder => _sessions.Values;
 }

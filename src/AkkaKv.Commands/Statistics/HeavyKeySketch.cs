@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Statistics;
 
-/// <summary>Finds the keys with the largest sums in a fixed number of counters.</summary>
+/// <summary>Estimates which keys have the largest total cost, such as run time or bytes, using a fixed number of counters.</summary>
 /// <remarks>
 /// Each key competes for the counters of one bucket. If the bucket is full, the key's amount is subtracted from the smallest counter, and the key takes that
 /// counter over when it goes negative (a weighted majority vote). So a sum may be too low but never too high, and many cold keys do not add up to a hot one.

@@ -56,7 +56,7 @@ public sealed class ServerStatistics
     /// <summary>Clients other than replicas that were disconnected because of <c>client-output-buffer-limit</c>.</summary>
     public long OutputLimitDisconnections { get; set; }
 
-    /// <summary>The external counters at the last CONFIG RESETSTAT.</summary>
+    /// <summary>The values that the socket, replication and file counters had at the last CONFIG RESETSTAT.</summary>
     internal NonResettableCounters OutsideAtReset { get; private set; }
 
     /// <summary>The number of error replies sent.</summary>
@@ -109,7 +109,7 @@ public sealed class ServerStatistics
     /// <summary>Sent bytes per second over the last seconds.</summary>
     public RateMeter OutputBytes { get; } = new();
 
-    /// <summary>Error replies by their first word.</summary>
+    /// <summary>The number of error replies for each error prefix, such as ERR.</summary>
     public IReadOnlyDictionary<string, long> Errors => _errors;
 
     /// <summary>The call statistics of one command.</summary>

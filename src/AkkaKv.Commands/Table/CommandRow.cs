@@ -56,7 +56,7 @@ public sealed class CommandRow
     /// <summary>Like <see cref="MayRevealData"/>, but false for EXEC, whose transaction may contain only administrative commands.</summary>
     internal bool IsDataCommand { get; }
 
-    /// <summary>For a write command: with which options it is safe to run twice.</summary>
+    /// <summary>The options with which a write command is safe to run twice.</summary>
     internal WriteRepeatRule RepeatRule { get; }
 
     /// <summary>The group under which COMMAND DOCS lists the command.</summary>
@@ -100,7 +100,7 @@ public sealed class CommandRow
     /// <summary>The version in which the command was deprecated, and its replacement; null if it is not deprecated.</summary>
     public (string Since, string ReplacedBy)? Deprecated { get; init; }
 
-    /// <summary>Whether the command is Redis's own tool and not documented for users.</summary>
+    /// <summary>Whether the command is for Redis's internal use and is not documented for users.</summary>
     public bool IsInternal { get; init; }
 
     /// <summary>The command's handler; null if it is not implemented or only has subcommands.</summary>

@@ -117,7 +117,7 @@ public sealed class CommandTable
     /// <summary>One more than the highest <see cref="CommandRow.Id"/>.</summary>
     public int IdCount { get; }
 
-    /// <summary>The row named <paramref name="name"/>, in any case, served or not; null if Redis has none.</summary>
+    /// <summary>Finds a command by <paramref name="name"/>, ignoring case, even if it is not implemented; null if Redis has no such command.</summary>
     public CommandRow? Find(ReadOnlySpan<byte> name)
     {
         ulong word = CommandNamePacking.WordOf(name);
@@ -147,7 +147,7 @@ public sealed class CommandTable
         return row is { IsServed: true } ? row : null;
     }
 
-    /// <summary>A served row by its full name (<c>get</c>, <c>config|get</c>), in any case; null if there is none.</summary>
+    /// <summary>Finds an implemented command by its full name (<c>get</c>, <c>config|get</c>), ignoring case; null if there is none.</summary>
     public CommandRow? FindServed(ReadOnlySpan<byte> fullName)
     {
         int separator = fullName.IndexOf((byte)'|');

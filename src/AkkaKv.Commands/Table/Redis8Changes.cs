@@ -2,7 +2,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The flags and tips that Redis has changed between 7.0 and 8.8, by the full names of the rows. The rows themselves have those of 7.0.</summary>
+/// <summary>The command flags and command tips that differ in Redis 8.8, indexed by full command name. The command table itself holds the values of Redis 7.0.</summary>
 internal static class Redis8Changes
 {
     private const string AllNodes = "request_policy:all_nodes response_policy:all_succeeded";

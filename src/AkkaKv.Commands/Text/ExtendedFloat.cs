@@ -125,7 +125,7 @@ public readonly struct ExtendedFloat
     /// <summary>
     /// Writes the number as Redis shows it to people: up to 17 digits after the point, no exponent, no zeros at the end, never "-0".
     /// </summary>
-    /// <exception cref="InvalidOperationException">The number is infinite.</exception>
+    /// <exception cref="InvalidOperationException">The 80-bit floating point number to be formatted is infinite.</exception>
     public byte[] ToHumanText()
     {
         if (IsInfinite)

@@ -35,7 +35,7 @@ public sealed class TrackingTable
     /// <summary>The number of keys that clients may have cached.</summary>
     public long KeyCount => _readers.Count;
 
-    /// <summary>Pairs of a key and a connection that may have it cached.</summary>
+    /// <summary>The number of (key, connection) pairs that are tracked for client-side caching.</summary>
     public long ItemCount { get; private set; }
 
     /// <summary>The memory used by the tracked keys.</summary>

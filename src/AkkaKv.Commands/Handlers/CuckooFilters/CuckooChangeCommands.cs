@@ -179,7 +179,7 @@ internal static class CuckooChangeCommands
         return true;
     }
 
-    /// <summary>Adds an item to a cuckoo filter, with a new layer if one is needed and allowed.</summary>
+    /// <summary>Adds an item to a cuckoo filter, and adds a sub-filter first if one is needed and allowed.</summary>
     private static FilterInsertResult AddItem(CommandContext context, CuckooEditor filter, ReadOnlySpan<byte> item, bool onlyIfAbsent)
     {
         FilterInsertResult outcome = filter.Add(item, onlyIfAbsent);

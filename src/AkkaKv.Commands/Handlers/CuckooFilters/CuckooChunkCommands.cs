@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.CuckooFilters;
 
-/// <summary>CF.SCANDUMP and CF.LOADCHUNK: a filter as its header and then its buckets in chunks.</summary>
+/// <summary>CF.SCANDUMP and CF.LOADCHUNK, which export and import a cuckoo filter in chunks: first its header, then its buckets.</summary>
 internal static class CuckooChunkCommands
 {
     private static ReadOnlySpan<byte> InvalidPosition => "Invalid position"u8;

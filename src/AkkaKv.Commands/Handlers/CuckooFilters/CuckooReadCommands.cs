@@ -11,7 +11,7 @@ namespace AkkaKv.Commands.Handlers.CuckooFilters;
 /// </summary>
 internal static class CuckooReadCommands
 {
-    // CF.INFO's size includes Redis's own structures. MEMORY USAGE tells what the filter takes here.
+    // The size that CF.INFO reports includes Redis's internal structures. MEMORY USAGE reports the filter's real size in AkkaKv.
     private const int RedisFilterBytes = 40;
     private const int RedisLayerBytes = 16;
 

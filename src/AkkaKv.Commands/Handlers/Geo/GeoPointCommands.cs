@@ -104,7 +104,7 @@ internal static class GeoPointCommands
             ulong bits = GeoCell.Of(point, GeoCell.MaxStep, latitudeMax: 90).Bits;
             for (int character = 0; character < HashLength; character++)
             {
-                // 52 bits fill only ten characters completely, so the eleventh is 0.
+                // A 52-bit geohash fills only ten characters completely, so the eleventh character is 0.
                 int shift = 52 - ((character + 1) * 5);
                 text[character] = HashAlphabet[shift < 0 ? 0 : (int)(bits >> shift) & 31];
             }
@@ -135,7 +135,7 @@ internal static class GeoPointCommands
         }
     }
 
-    /// <summary>The position of the member that an argument names.</summary>
+    /// <summary>Looks up the coordinates of the geo member that a command argument names.</summary>
     public static bool TryFind(CommandContext context, Entry entry, int index, out GeoPoint point)
     {
         point = default;

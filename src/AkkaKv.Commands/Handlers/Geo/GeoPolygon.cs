@@ -24,7 +24,7 @@ internal sealed class GeoPolygon
     /// <summary>The point that distances are measured from.</summary>
     public GeoPoint Center { get; }
 
-    /// <summary>Metres from the center to the farthest corner of the bounds.</summary>
+    /// <summary>The distance in metres from the polygon's center to the farthest corner of its bounding box.</summary>
     public double Reach => Math.Max(
         Math.Max(DistanceTo(Bounds.West, Bounds.North), DistanceTo(Bounds.East, Bounds.North)),
         Math.Max(DistanceTo(Bounds.West, Bounds.South), DistanceTo(Bounds.East, Bounds.South)));
@@ -54,7 +54,7 @@ internal sealed class GeoPolygon
         return point.Longitude < from.Longitude + eastwards;
     }
 
-    /// <summary>The direction of the sum of the vertices' unit vectors.</summary>
+    /// <summary>Computes the polygon's center as the direction of the sum of its vertices' unit vectors.</summary>
     private static GeoPoint MeanDirection(GeoPoint[] vertices)
     {
         double x = 0, y = 0, z = 0;

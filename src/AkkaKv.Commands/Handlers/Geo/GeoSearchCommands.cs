@@ -11,10 +11,10 @@ internal static class GeoSearchCommands
     /// GEOSEARCH key FROMMEMBER member | FROMLONLAT lon lat BYRADIUS radius unit | BYBOX width height unit [ASC|DESC] [COUNT n [ANY]] [WITHCOORD] [WITHDIST]
     /// [WITHHASH].
     /// </summary>
-    /// <remarks>BYPOLYGON count lon lat [lon lat ...] replaces both FROM and BY.</remarks>
+    /// <remarks>GEOSEARCH's option BYPOLYGON count lon lat [lon lat ...] replaces both the FROM… and the BY… option.</remarks>
     public static void Search(CommandContext context) => Execute(context, GeoSearchForm.Search, mayStore: false);
 
-    /// <summary>GEOSEARCHSTORE destination, then as GEOSEARCH, [STOREDIST].</summary>
+    /// <summary>GEOSEARCHSTORE takes a destination key, then the arguments of GEOSEARCH, and optionally STOREDIST.</summary>
     public static void SearchStore(CommandContext context) => Execute(context, GeoSearchForm.SearchStore, mayStore: true);
 
     /// <summary>GEORADIUS key lon lat radius unit [options] [STORE key | STOREDIST key].</summary>

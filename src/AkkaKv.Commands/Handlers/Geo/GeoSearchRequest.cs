@@ -109,7 +109,7 @@ internal sealed class GeoSearchRequest
             case GeoSearchForm.RadiusByMember:
                 next = 5;
 
-                // A missing key has no member to look up. The reply then depends on the options.
+                // If the key is missing, the center member cannot be looked up. The reply then depends on the command's options.
                 return !Entry.Exists || (TryReadMember(2) && _context.TryReadCircle(3, ref _shape));
             case GeoSearchForm.SearchStore:
                 StoreIndex = 1;
@@ -220,7 +220,7 @@ internal sealed class GeoSearchRequest
     /// <summary>Parses GEOSEARCH's FROM and BY options. Returns the number of arguments consumed, or -1 after writing an error.</summary>
     private int ReadShape(int index, int rest)
     {
-        // A polygon brings its own center, so only another polygon may come before or after it.
+        // BYPOLYGON defines both the center and the area, so it cannot be combined with any other kind of FROM or BY option.
         bool isPolygon = _shape.Polygon is not null;
         if (rest >= 2 && (isPolygon || !(_hasCenter || _hasShape)) && _context.IsWord(index, "BYPOLYGON"u8))
         {

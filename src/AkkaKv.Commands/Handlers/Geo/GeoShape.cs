@@ -12,10 +12,10 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
 {
     private const double MercatorMax = 20037726.37;
 
-    /// <summary>The polygon, if the shape is one. It has no width and height then.</summary>
+    /// <summary>The search area's polygon, if the area is a polygon. Width and height are then unused.</summary>
     public GeoPolygon? Polygon { get; init; }
 
-    /// <summary>Metres from the center to the farthest point.</summary>
+    /// <summary>The distance in metres from the search area's center to its farthest point.</summary>
     private double Reach => Polygon?.Reach ?? Unit * (IsBox ? Math.Sqrt((Width / 2 * (Width / 2)) + (Height / 2 * (Height / 2))) : Width);
 
     /// <summary>Whether a point lies in the shape. If so, also returns its distance from the center in metres.</summary>
@@ -128,7 +128,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
             reach *= 2;
         }
 
-        // Towards the poles cells are narrower.
+        // Geohash cells get narrower towards the poles.
         step -= 2;
         step -= Center.Latitude is > 66 or < -66 ? 1 : 0;
         step -= Center.Latitude is > 80 or < -80 ? 1 : 0;

@@ -49,7 +49,7 @@ internal static class PartialSort
         }
     }
 
-    /// <summary>Divides into less than, equal to and greater than a pivot; returns how many are less and how many greater.</summary>
+    /// <summary>Partitions a range into elements less than, equal to and greater than a pivot. Returns the numbers of smaller and greater elements.</summary>
     private static (int Less, int Greater) Partition<T>(Span<T> items, Comparison<T> compare)
     {
         Swap(items, 0, Pivot(items, compare));

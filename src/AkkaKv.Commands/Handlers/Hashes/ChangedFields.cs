@@ -11,14 +11,14 @@ internal sealed class ChangedFields(CommandContext context)
     /// <summary>The largest buffer of field positions that is kept for the next command.</summary>
     private const int KeptMax = 4096;
 
-    /// <summary>A time in the year 3084, which every server accepts for a field.</summary>
+    /// <summary>An expiry time in the year 3084, which both Redis and Valkey accept for a hash field.</summary>
     private const long DistantExpiryMs = 1L << 45;
 
     private List<int> _arguments = [];
 
     public int Count => _arguments.Count;
 
-    /// <summary>Forgets the fields of the last command.</summary>
+    /// <summary>Clears the list of hash fields that the previous command changed.</summary>
     public ChangedFields Begin()
     {
         _arguments.Clear();
@@ -62,7 +62,7 @@ internal sealed class ChangedFields(CommandContext context)
         }
     }
 
-    /// <summary>Ends a command that has changed the fields: each counts as one change.</summary>
+    /// <summary>Finishes a command that has changed hash fields, and counts each field as one change to the data set.</summary>
     public void End(ReadOnlySpan<byte> name)
     {
         context.SignalModified(context.Args[1]);

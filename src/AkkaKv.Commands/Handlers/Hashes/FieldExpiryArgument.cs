@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Handlers.Hashes;
 /// <summary>Reads the time at which fields expire.</summary>
 internal static class FieldExpiryArgument
 {
-    // The latest expiry time for a field. Redis reserves two of its 48 bits.
+    // The latest expiry time that a hash field can have. Redis stores this time in 48 bits and reserves two of them.
     private const long LatestMs = (1L << 46) - 1;
 
     /// <summary>Reads argument <paramref name="argument"/> as Unix milliseconds. On failure the error is written and false returned.</summary>

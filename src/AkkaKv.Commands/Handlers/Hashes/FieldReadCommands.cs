@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Hashes;
 
 namespace AkkaKv.Commands.Handlers.Hashes;
 
-/// <summary>HGET, HMGET, HEXISTS, HSTRLEN and HLEN: single fields of hashes, and their number.</summary>
+/// <summary>HGET, HMGET, HEXISTS, HSTRLEN and HLEN, which read individual hash fields or count a hash's fields.</summary>
 internal static class FieldReadCommands
 {
     /// <summary>HGET key field: null if there is none.</summary>

@@ -15,7 +15,7 @@ internal static class FieldWriteCommands
         }
     }
 
-    /// <summary>HMSET key field value…, HSET's old name: OK.</summary>
+    /// <summary>HMSET key field value…, the older form of HSET, which replies OK.</summary>
     public static void MultiSet(CommandContext context)
     {
         if (TrySetAll(context, out _))

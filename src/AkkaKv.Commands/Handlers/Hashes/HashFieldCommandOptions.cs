@@ -42,7 +42,7 @@ internal struct HashFieldCommandOptions
     /// <summary>The condition on the key's existence, from Valkey's NX or XX.</summary>
     public ExistenceCondition OfKey { get; private set; }
 
-    /// <summary>FNX and FXX, which must hold for all fields.</summary>
+    /// <summary>HSETEX's FNX or FXX condition: none or all of the named fields must exist.</summary>
     public ExistenceCondition OfFields { get; private set; }
 
     /// <summary>The error for an unknown option. Redis quotes it up to its first zero byte.</summary>

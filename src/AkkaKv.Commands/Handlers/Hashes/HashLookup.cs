@@ -46,7 +46,7 @@ internal static class HashLookup
         return context.Database.Find(key);
     }
 
-    /// <summary>The hash of an entry that was looked up, created if it is missing.</summary>
+    /// <summary>Returns the hash stored at a key that was already looked up, and creates the hash if the key is missing.</summary>
     public static HashEditor OpenHash(this CommandContext context, ReadOnlySpan<byte> key, Entry entry)
     {
         if (entry.Exists)

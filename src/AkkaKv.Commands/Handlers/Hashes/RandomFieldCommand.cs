@@ -39,7 +39,7 @@ internal static class RandomFieldCommand
         HashView hash = context.ReadHash(entry);
         if (hash.Count == 0)
         {
-            // On a replica: all fields have expired, and the master has not removed them yet.
+            // This happens on a replica when all of the hash's fields have expired and the master has not removed them yet.
             context.Reply.Array(0);
         }
         else if (count < 0)

@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Hashes;
 /// <summary>HGETALL, HKEYS, HVALS and HSCAN: all fields of a hash.</summary>
 internal static class WholeHashCommands
 {
-    /// <summary>HGETALL key: a map.</summary>
+    /// <summary>HGETALL key: replies with a map of all fields and their values.</summary>
     public static void GetAll(CommandContext context)
     {
         if (!context.TryRead(context.Args[1], DataType.Hash, out Entry entry))

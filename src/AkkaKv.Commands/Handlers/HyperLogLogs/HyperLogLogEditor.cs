@@ -25,7 +25,7 @@ internal ref struct HyperLogLogEditor
     /// <summary>The HyperLogLog's current bytes, without the spare bytes.</summary>
     public readonly ReadOnlySpan<byte> Value => _buffer[.._length];
 
-    /// <summary>Opens the value of a key, or gives a missing key a value without elements.</summary>
+    /// <summary>Opens a key's HyperLogLog for editing. A missing key gets an empty HyperLogLog.</summary>
     public static HyperLogLogEditor Open(CommandContext context, ReadOnlySpan<byte> key, Entry entry)
     {
         if (entry.Exists)
@@ -80,7 +80,7 @@ internal ref struct HyperLogLogEditor
         return TryMakeDense() ? Raise(register, value) : RegisterUpdateResult.Damaged;
     }
 
-    /// <summary>Turns a sparse value into a dense one, which keeps its estimate; false when it is damaged.</summary>
+    /// <summary>Converts a sparse HyperLogLog to the dense encoding and keeps its cached estimate. Returns false if the value is corrupt.</summary>
     public bool TryMakeDense()
     {
         if (HyperLogLogFormat.IsDense(_buffer))
@@ -118,10 +118,10 @@ internal ref struct HyperLogLogEditor
 /// <summary>The result of raising a register.</summary>
 internal enum RegisterUpdateResult
 {
-    /// <summary>The register was already high enough.</summary>
+    /// <summary>The HyperLogLog register already had at least the new value, and was not changed.</summary>
     Unchanged,
 
-    /// <summary>The register is higher now.</summary>
+    /// <summary>The HyperLogLog register was raised to the new value.</summary>
     Raised,
 
     /// <summary>The value is corrupt and was not changed.</summary>

@@ -11,7 +11,7 @@ internal static class HyperLogLogElementHash
 {
     private const ulong Seed = 0xadc83b19;
 
-    /// <summary>The register of an element and the least value that it must have, 1 to 51.</summary>
+    /// <summary>Hashes an element to a HyperLogLog register and to the value, from 1 to 51, that this register must at least have.</summary>
     public static (int Register, byte Value) Of(ReadOnlySpan<byte> element)
     {
         ulong hash = MurmurHash.Of64(element, Seed);

@@ -20,7 +20,7 @@ internal static class HyperLogLogFormat
     /// <summary>The size of the HyperLogLog header, which precedes the registers.</summary>
     public const int HeaderSize = 16;
 
-    /// <summary>Length of a value in the dense form.</summary>
+    /// <summary>The length in bytes of a HyperLogLog in the dense encoding.</summary>
     public const int DenseSize = HeaderSize + DenseRegisters.Size;
 
     private const int EncodingOffset = 4;
@@ -39,7 +39,7 @@ internal static class HyperLogLogFormat
     /// <summary>Whether the registers are in the dense form.</summary>
     public static bool IsDense(ReadOnlySpan<byte> value) => value[EncodingOffset] == Dense;
 
-    /// <summary>Writes the header of a value without elements, whose estimate is known to be 0.</summary>
+    /// <summary>Writes the header of an empty HyperLogLog, with a cached estimate of 0.</summary>
     public static void WriteSparseHeader(Span<byte> value)
     {
         value[..HeaderSize].Clear();

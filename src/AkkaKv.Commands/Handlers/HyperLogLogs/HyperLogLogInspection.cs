@@ -67,7 +67,7 @@ internal static class HyperLogLogInspection
         }
         else
         {
-            // Redis prints the word as C does, up to its first zero byte.
+            // Redis prints the argument as a C string, so only up to its first zero byte.
             string word = Encoding.Latin1.GetString(context.Args[1]).Split('\0')[0];
             context.Reply.Error($"ERR Unknown PFDEBUG subcommand '{word}'");
         }

@@ -32,7 +32,7 @@ internal static class HyperLogLogValue
         return true;
     }
 
-    /// <summary>The estimate of a value, computed from its registers; false when the value is damaged.</summary>
+    /// <summary>Estimates a HyperLogLog's cardinality from its registers. Returns false if the value is corrupt.</summary>
     public static bool TryEstimate(ReadOnlySpan<byte> value, out long estimate)
     {
         Span<int> histogram = stackalloc int[CardinalityEstimate.ValueCount];
@@ -52,7 +52,7 @@ internal static class HyperLogLogValue
         return true;
     }
 
-    /// <summary>The estimate of registers of one byte each.</summary>
+    /// <summary>Estimates the cardinality from HyperLogLog registers that are stored as one byte each.</summary>
     public static long EstimateOf(ReadOnlySpan<byte> maxima)
     {
         Span<int> histogram = stackalloc int[CardinalityEstimate.ValueCount];

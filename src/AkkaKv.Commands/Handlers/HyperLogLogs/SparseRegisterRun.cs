@@ -8,15 +8,15 @@ namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 /// 1vvvvvxx           VAL:   x+1 registers (1 to 4) of value v+1 (1 to 32)
 /// </code>
 /// </summary>
-/// <param name="Size">Bytes that the run takes: 1 or 2.</param>
+/// <param name="Size">The encoded size of this run of equal HyperLogLog registers: 1 or 2 bytes.</param>
 /// <param name="Length">The number of registers in the run.</param>
 /// <param name="Value">The value of every register in the run.</param>
 internal readonly record struct SparseRegisterRun(int Size, int Length, byte Value)
 {
-    /// <summary>Highest value that a run can hold.</summary>
+    /// <summary>The highest register value that the sparse HyperLogLog encoding can store.</summary>
     public const int MaxValue = 32;
 
-    /// <summary>Longest run of registers above 0.</summary>
+    /// <summary>The most nonzero registers that one run can cover in the sparse HyperLogLog encoding.</summary>
     public const int MaxValueLength = 4;
 
     private const int MaxShortZeros = 64;

@@ -9,7 +9,7 @@ internal static class SparseRegisters
     /// <summary>The size in bytes of an empty HyperLogLog's sparse registers.</summary>
     public const int EmptySize = 2;
 
-    /// <summary>By how much raising one register can lengthen the runs: a long run of zeros becomes zeros, value, zeros.</summary>
+    /// <summary>The most bytes by which raising one register can grow a sparse HyperLogLog. In the worst case a long run of zeros is split into zeros, the value, and zeros.</summary>
     public const int MaxGrowth = 3;
 
     // The most bytes that replace a run when it is split: three runs in five bytes.
@@ -18,19 +18,19 @@ internal static class SparseRegisters
     // The number of runs that are checked for merging after a change.
     private const int JoinedRuns = 5;
 
-    /// <summary>Writes the runs of a value without elements.</summary>
+    /// <summary>Writes the sparse registers of an empty HyperLogLog.</summary>
     public static void WriteEmpty(Span<byte> runs) => SparseRegisterRun.WriteZeros(runs, HyperLogLogFormat.RegisterCount);
 
     /// <summary>
     /// Raises the register at <paramref name="position"/>, which is below <paramref name="value"/>, and returns the new length of the runs; -1 when the value
     /// must become dense instead, because it would be longer than <paramref name="maxLength"/>. Nothing has changed then.
     /// </summary>
-    /// <param name="buffer">The runs, followed by <see cref="MaxGrowth"/> spare bytes.</param>
+    /// <param name="buffer">The run-length encoded registers, followed by <see cref="MaxGrowth"/> spare bytes.</param>
     /// <param name="length">The current length of the encoded runs in bytes.</param>
     /// <param name="position">The register's location among the runs.</param>
     /// <param name="register">The index of the register to raise.</param>
     /// <param name="value">The new value, at most <see cref="SparseRegisterRun.MaxValue"/>.</param>
-    /// <param name="maxLength">The longest that the runs may become.</param>
+    /// <param name="maxLength">The maximum length in bytes of the run-length encoded registers.</param>
     public static int Raise(Span<byte> buffer, int length, in SparseRegisterLocation position, int register, byte value, long maxLength)
     {
         SparseRegisterRun run = position.Run;

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
-/// <summary>Writes a command's row as COMMAND INFO and COMMAND DOCS show it.</summary>
+/// <summary>Writes the description of a command for COMMAND INFO and COMMAND DOCS.</summary>
 internal static class CommandDescription
 {
     public static void WriteInfo(ReplyWriter reply, CommandRow row, RedisVersion version)

@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// <summary>JSON.ARRAPPEND, JSON.ARRINSERT and JSON.ARRTRIM. They answer the new lengths.</summary>
 internal static class ArrayCommands
 {
-    /// <summary>The number of moved elements that count as one step of the work budget.</summary>
+    /// <summary>How many moved array elements count as one step against the limit on a JSON command's work.</summary>
     private const int ElementsPerStep = 16;
 
     /// <summary>JSON.ARRAPPEND key path value….</summary>

@@ -62,7 +62,7 @@ internal static class ArrayPopCommand
         && (request.Reply.RespVersion == 3 || request.Context.IsReplicated || request.Fail(JsonErrors.FormatNeedsResp3))
         && (format == ReplyFormat.Text || !JsonPath.IsLegacyText(request.PathAt(4)) || request.Fail(JsonErrors.FormatNeedsJsonPath));
 
-    /// <summary>A replication stream is RESP2, in which Redis refuses FORMAT.</summary>
+    /// <summary>The replication stream uses RESP2, and Redis refuses the FORMAT option in RESP2.</summary>
     private static void PropagateWithoutFormat(CommandContext context, ReadOnlySpan<byte> path, long index)
     {
         context.PropagateInstead(4);

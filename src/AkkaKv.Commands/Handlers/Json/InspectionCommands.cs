@@ -10,7 +10,7 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// </summary>
 internal static class InspectionCommands
 {
-    /// <summary>The number of visited bytes that count as one step of the work budget.</summary>
+    /// <summary>How many visited bytes count as one step against the limit on a JSON command's work.</summary>
     private const int BytesPerStep = 8;
 
     /// <summary>JSON.TYPE key [path]. RESP3 puts the reply into one more array.</summary>
@@ -188,7 +188,7 @@ internal static class InspectionCommands
         return error is not null && request.Fail(error);
     }
 
-    /// <summary>Begins the reply and returns the number of matches that it covers.</summary>
+    /// <summary>Begins a JSON command's reply, and returns how many path matches the reply will report.</summary>
     private static int BeginReply(in JsonRequest request)
     {
         if (request.Path.IsLegacy)
@@ -246,7 +246,7 @@ internal static class InspectionCommands
     }
 
     /// <param name="NoKey">The error for a JSONPath on a missing key; a legacy path gets null.</param>
-    /// <param name="NoMatch">The error for a legacy path that selects nothing; without one the reply is null.</param>
+    /// <param name="NoMatch">The error for a legacy JSON path that matches nothing. If no error is given, the reply is null.</param>
     /// <param name="OtherKind">The error for a legacy path whose first match has another type.</param>
     private readonly record struct JsonInspectionErrors(string NoKey, string? NoMatch, string OtherKind);
 }

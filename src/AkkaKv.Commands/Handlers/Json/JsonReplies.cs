@@ -9,7 +9,7 @@ internal enum ReplyFormat
     /// <summary>Values are returned as JSON text.</summary>
     Text,
 
-    /// <summary>Nulls, booleans and numbers as the types of RESP3, anything else as JSON text.</summary>
+    /// <summary>JSON nulls, booleans and numbers are returned as native RESP3 types, and all other values as JSON text.</summary>
     ExpandScalars,
 
     /// <summary>All JSON values are returned as native RESP3 types.</summary>

@@ -21,7 +21,7 @@ internal ref struct JsonReplySizeLimit(JsonRequest request)
     /// <summary>Raises the limit for one more document. The total is capped, because a request can name a document many times.</summary>
     public void Add(Entry entry) => _bytesMax = Math.Min(_bytesMax + (_request.Context.Database.KnownJsonTextSize(entry) * BytesPerByte), JsonWriter.LengthMax);
 
-    /// <summary>Begins a JSON text that may use the remaining bytes.</summary>
+    /// <summary>Begins writing a JSON text, which may be as long as the rest of the reply size limit allows.</summary>
     public readonly JsonWriter BeginText()
     {
         _request.Writer.Reset();

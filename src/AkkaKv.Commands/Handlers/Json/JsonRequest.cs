@@ -47,7 +47,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
         return false;
     }
 
-    /// <summary>The path at an argument, or the legacy root if the request ends before.</summary>
+    /// <summary>Returns the JSON path at an argument index, or the root path "." if the request has no such argument.</summary>
     public ReadOnlySpan<byte> PathAt(int index) => index < Context.Args.Count ? Context.Args[index] : "."u8;
 
     /// <summary>Looks up the key at an argument for reading. It may be missing.</summary>
@@ -88,7 +88,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
         return TryParsePath(path) && TrySelect(withLocations);
     }
 
-    /// <summary>Charges work done on the matches against the JSON path's work budget.</summary>
+    /// <summary>Counts work done on a JSON path's matches against the limit on that path's work.</summary>
     public bool TrySpend(long steps) => Workspace.Evaluator.TrySpend(steps) || FailOnBudget();
 
     /// <summary>Opens the JSON document at the first argument, which must exist, to edit the matches of a path.</summary>
@@ -124,7 +124,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
     /// <summary>A value that is copied to many matches can take far more memory than its request did.</summary>
     public bool HasMemoryFor(long textSize) => Matches.Count <= 1 || textSize <= 0 || LargeAllocationCheck.Allows(Context, textSize);
 
-    /// <summary>Signals and announces that the document at an argument has changed.</summary>
+    /// <summary>Marks the JSON document at the given key argument as changed, and publishes its keyspace event.</summary>
     public void Changed(ReadOnlySpan<byte> name, int index = 1)
     {
         ReadOnlySpan<byte> key = Context.Args[index];

@@ -68,7 +68,7 @@ internal static class JsonSetPlanner
     /// <summary>The most that the document's text can grow by.</summary>
     public static long GrowthOf(in JsonRequest request, JsonSetAction action, JsonValue value)
     {
-        // An escape takes six bytes at most; a member also has two quotes, a colon and a comma.
+        // An escaped character takes at most six bytes. A JSON object member also needs two quotes, a colon and a comma.
         long name = action == JsonSetAction.Add && request.Path.TryGetLastName(out ReadOnlySpan<byte> text) ? (6L * text.Length) + 4 : 0;
         return action == JsonSetAction.None ? 0 : name + (request.Matches.Count * value.TextSize);
     }
@@ -86,11 +86,11 @@ internal static class JsonSetPlanner
         return true;
     }
 
-    /// <summary>Records a match's location by member names.</summary>
+    /// <summary>Records the location of a JSON path match, using the names of the object members that lead to it.</summary>
     public static bool TryKeep(in JsonRequest request, JsonValue document, int match) =>
         request.TrySpend(request.Workspace.NamedLocations.Add(document, request.Matches.LocationOf(match)) / 4);
 
-    /// <summary>Creates a document or replaces all of one, which keeps its time to live.</summary>
+    /// <summary>Creates a JSON document, or replaces a whole existing document and keeps its time to live.</summary>
     public static void SetRoot(CommandContext context, int keyIndex, Entry entry, JsonValue value)
     {
         if (entry.Exists)

@@ -29,7 +29,7 @@ internal sealed class JsonWorkspace
     /// <summary>Whether the running command has looked at a document.</summary>
     public bool HasDocument { get; set; }
 
-    /// <summary>Whether the running command has made an edit that it has not signalled.</summary>
+    /// <summary>Whether the running command has edited a JSON document and has not yet reported the change to the engine.</summary>
     public bool HasEdited { get; set; }
 
     public List<int> Positions => Used(_positions);

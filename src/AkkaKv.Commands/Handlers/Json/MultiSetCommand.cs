@@ -53,7 +53,7 @@ internal static class MultiSetCommand
         context.Reply.Ok();
     }
 
-    /// <summary>The first triplet whose path or value cannot be parsed; -1 if there is none.</summary>
+    /// <summary>The index of JSON.MSET's first key-path-value triplet whose path or value cannot be parsed; -1 if there is none.</summary>
     public static int FindMalformed(in Arguments request)
     {
         JsonWorkspace workspace = JsonWorkspace.OfThread;

@@ -57,7 +57,7 @@ internal static class NumberCommands
         Reply(request, results, last);
     }
 
-    /// <summary>Computes the new numbers of all matches before storing any, because one result may be refused.</summary>
+    /// <summary>Computes the new number for every JSON path match before storing any, because one invalid result fails the whole command.</summary>
     private static bool TryCompute(
         in JsonRequest request, JsonEditor editor, JsonNumberOperation operation, JsonValue operand, ReadOnlySpan<int> order, Span<JsonValue> results)
     {

@@ -77,7 +77,7 @@ internal static class SetCommand
         return true;
     }
 
-    /// <summary>Answers OK and announces the change, or answers null if there was none.</summary>
+    /// <summary>Replies OK and publishes the keyspace event if the JSON document was changed; otherwise replies null.</summary>
     public static void Finish(in JsonRequest request, JsonSetAction action, ReadOnlySpan<byte> name)
     {
         if (action == JsonSetAction.None)

@@ -92,7 +92,7 @@ internal static class EnumerationCommands
         ForeignSlotKeys foreign = context.Engine.ForeignKeys;
         long hidden = foreign.CountIn(database);
 
-        // On a replica an expired key stays until the master removes it, and all keys may be of that kind.
+        // A replica keeps an expired key until its master removes it, so every key in the database may be expired.
         bool mayFindNone = database.ExpiringCount + hidden >= database.Count;
         for (int tries = 0; database.Count > hidden;)
         {

@@ -91,7 +91,7 @@ internal static class MigrateCommand
             long ttlMs = expires ? entry.ExpireAtMs - context.NowMs : 0;
             if (ttlMs < 0)
             {
-                // The key has expired but is still visible, as it is to a master's stream on a replica. It is not worth sending.
+                // The key has expired but is still visible, as happens when a replica runs its master's commands. An expired key is not worth migrating.
                 continue;
             }
 

@@ -84,7 +84,7 @@ internal static class ObjectCommands
     internal static ReadOnlySpan<byte> EncodingOf(CommandContext context, Entry entry) =>
         context.Settings.RepliesAsRedis8 ? ValueTypes.Of(entry.Type).Redis8EncodingOf(entry) : EncodingOf(entry);
 
-    /// <summary>The encoding by Redis 7.0's names.</summary>
+    /// <summary>Returns the name that Redis 7.0's OBJECT ENCODING reports for a key's value.</summary>
     internal static ReadOnlySpan<byte> EncodingOf(Entry entry) => ValueTypes.Of(entry.Type).EncodingOf(entry);
 
     private static bool IsInteger(Entry entry, out long number)

@@ -6,7 +6,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Keys;
 
-/// <summary>RENAME, RENAMENX, MOVE and COPY: a value gets another name or another database, its expiry goes with it.</summary>
+/// <summary>RENAME, RENAMENX, MOVE and COPY, which move or copy a value and its expiry to another key or database.</summary>
 internal static class RenameAndCopyCommands
 {
     /// <summary>RENAME key newkey.</summary>

@@ -47,7 +47,7 @@ internal static class SerializationCommands
             return;
         }
 
-        // Redis 8.8 takes a checksum of zero as none, and passes such a payload on to its replicas.
+        // Redis 8.8 treats a zero checksum as "no checksum", and forwards such a RESTORE payload to its replicas.
         bool hasNoChecksum = context.IsReplicated && context.Args[3].EndsWith("\0\0\0\0\0\0\0\0"u8);
         if (!DumpPayload.IsIntact(context.Args[3], !context.Settings.SkipsPayloadChecksums && !hasNoChecksum))
         {
@@ -200,7 +200,7 @@ internal static class SerializationCommands
 
         if (ttl > 0)
         {
-            // Redis adds in 64 bits, so an overflow gives a time in the past.
+            // Redis computes the expiry time with 64-bit addition, so an overflow gives a time in the past.
             expireAtMs = options.IsAbsolute ? ttl : unchecked(ttl + context.NowMs);
         }
 

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Keys;
 
-/// <summary>TTL, PTTL, EXPIRETIME and PEXPIRETIME: -2 without key, -1 without expiry.</summary>
+/// <summary>TTL, PTTL, EXPIRETIME and PEXPIRETIME. They reply -2 if the key is missing, and -1 if it has no expiry.</summary>
 internal static class TimeToLiveCommands
 {
     /// <summary>TTL key: the remaining time, rounded to the nearest second.</summary>

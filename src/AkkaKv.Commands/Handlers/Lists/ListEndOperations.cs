@@ -77,7 +77,7 @@ internal static class ListEndOperations
         return count;
     }
 
-    /// <summary>As <see cref="PopRange"/>, answers the key and the array, and propagates LPOP or RPOP with the number of elements.</summary>
+    /// <summary>Pops several list elements like <see cref="PopRange"/>, replies with the key and the elements, and propagates LPOP or RPOP with their count.</summary>
     public static void PopRangeWithKey(CommandContext context, ReadOnlySpan<byte> key, Entry entry, ListEnd end, long count)
     {
         context.Reply.Array(2);

@@ -6,7 +6,7 @@ using AkkaKv.Keyspace.Values.Lists;
 
 namespace AkkaKv.Commands.Handlers.Lists;
 
-/// <summary>LMOVE and RPOPLPUSH: the element that was moved.</summary>
+/// <summary>LMOVE and RPOPLPUSH, which move an element from one list to another and reply with that element.</summary>
 internal static class MoveCommands
 {
     private const int ScratchSize = 256;
@@ -23,9 +23,7 @@ internal static class MoveCommands
     /// <summary>RPOPLPUSH source destination.</summary>
     public static void PopLastPushFirst(CommandContext context) => TryMove(context, ListEnd.Last, ListEnd.First);
 
-    /// <summary>
-    /// Moves an element from the list at the first key to that at the second and answers it; null if there is no such list. Returns whether something moved.
-    /// </summary>
+    /// <summary>Moves an element from the source list to the destination list and replies with it, or with null if the source is missing. Returns whether an element was moved.</summary>
     public static bool TryMove(CommandContext context, ListEnd from, ListEnd to)
     {
         ReadOnlySpan<byte> source = context.Args[1];

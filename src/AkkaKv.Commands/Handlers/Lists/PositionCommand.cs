@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Lists;
 
-/// <summary>LPOS key element [RANK r] [COUNT n] [MAXLEN m]: where the element is.</summary>
+/// <summary>LPOS key element [RANK r] [COUNT n] [MAXLEN m]: finds an element's positions in a list.</summary>
 internal static class PositionCommand
 {
     public static void Run(CommandContext context)

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Lists;
 
 namespace AkkaKv.Commands.Handlers.Lists;
 
-/// <summary>LPUSH, RPUSH, LPUSHX, RPUSHX: the new length.</summary>
+/// <summary>LPUSH, RPUSH, LPUSHX and RPUSHX, which add elements to a list and reply with its new length.</summary>
 internal static class PushCommands
 {
     /// <summary>LPUSH key element…</summary>
@@ -13,10 +13,10 @@ internal static class PushCommands
     /// <summary>RPUSH key element…</summary>
     public static void PushLast(CommandContext context) => Push(context, ListEnd.Last, onlyIfThere: false);
 
-    /// <summary>LPUSHX key element…: nothing if there is no list.</summary>
+    /// <summary>LPUSHX key element…: pushes only if the list already exists.</summary>
     public static void PushFirstIfThere(CommandContext context) => Push(context, ListEnd.First, onlyIfThere: true);
 
-    /// <summary>RPUSHX key element…: nothing if there is no list.</summary>
+    /// <summary>RPUSHX key element…: pushes only if the list already exists.</summary>
     public static void PushLastIfThere(CommandContext context) => Push(context, ListEnd.Last, onlyIfThere: true);
 
     private static void Push(CommandContext context, ListEnd end, bool onlyIfThere)

@@ -109,7 +109,7 @@ internal static class FunctionCommands
             return;
         }
 
-        // Redis and Valkey refuse payloads of each other's versions, and both read ours.
+        // Redis and Valkey refuse each other's FUNCTION DUMP payloads because of the version number, but both accept AkkaKv's payloads.
         if (!FunctionPayload.HasOwnVersion(context.Args[2]))
         {
             context.PropagateInstead(context.Args.Count);

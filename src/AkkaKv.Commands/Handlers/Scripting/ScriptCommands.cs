@@ -4,7 +4,7 @@ using AkkaKv.Commands.Sessions;
 
 namespace AkkaKv.Commands.Handlers.Scripting;
 
-/// <summary>SCRIPT LOAD, EXISTS, SHOW, FLUSH, KILL, DEBUG, and what FUNCTION shares with it.</summary>
+/// <summary>SCRIPT LOAD, EXISTS, SHOW, FLUSH, KILL and DEBUG, plus helpers that the FUNCTION subcommands also use.</summary>
 internal static class ScriptCommands
 {
     public static void Load(CommandContext context)

@@ -68,7 +68,7 @@ internal static class DefinitionCommands
         context.FindIndex(2, "Unknown index name (or name is an alias itself)");
         if (context.Engine.Indexes.HasAlias(context.Name(1)))
         {
-            // The alias is taken from the index that has it now.
+            // The alias will be removed from the index that it now points to, so the user must have access to that index too.
             context.FindIndex(1, SearchCommand.UnknownIndex);
         }
 

@@ -66,7 +66,7 @@ internal static class DropCommands
         context.Changed();
     }
 
-    /// <summary>The keys of this shard that the complete index would contain. The command is atomic, so this is not done in slices.</summary>
+    /// <summary>Lists this shard's keys that the search index would contain if it were fully built. The drop command is atomic, so the keys are listed in one go.</summary>
     private static List<byte[]> FindKeys(CommandContext context, SearchIndexCatalogEntry entry)
     {
         while (!entry.IsBuilt)

@@ -25,7 +25,7 @@ internal static class SearchCommand
         }
     };
 
-    /// <summary>An argument as a name, with one character for each byte.</summary>
+    /// <summary>Converts a command argument to a name string, with one character for each byte.</summary>
     public static string Name(this CommandContext context, int position) => Encoding.Latin1.GetString(context.Args[position]);
 
     /// <summary>The index that an argument names, if the user may read its keys.</summary>

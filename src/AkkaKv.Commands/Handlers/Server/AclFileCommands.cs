@@ -3,7 +3,7 @@ using AkkaKv.Commands.Execution;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
-/// <summary>ACL LOAD and ACL SAVE: the file of users.</summary>
+/// <summary>ACL LOAD and ACL SAVE, which read and write the ACL file that defines the users.</summary>
 internal static class AclFileCommands
 {
     /// <summary>The error when no ACL file is configured.</summary>

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
-/// <summary>SLOWLOG, and Valkey's COMMANDLOG, which shows the same log beside those of large requests and large replies.</summary>
+/// <summary>SLOWLOG and Valkey's COMMANDLOG. COMMANDLOG shows the slow log, and also the logs of large requests and large replies.</summary>
 internal static class CommandLogCommands
 {
     private const int DefaultCount = 10;
@@ -71,7 +71,7 @@ internal static class CommandLogCommands
         return false;
     }
 
-    /// <summary>The log that an argument names; null after an error reply.</summary>
+    /// <summary>Returns the command log whose type an argument names. For an unknown type, writes an error and returns null.</summary>
     private static CommandLog? FindLog(CommandContext context, int index)
     {
         CommandLog? log = context.IsWord(index, "SLOW"u8) ? context.Engine.SlowLog

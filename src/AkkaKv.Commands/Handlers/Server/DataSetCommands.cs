@@ -117,7 +117,7 @@ internal static class DataSetCommands
         return false;
     }
 
-    /// <summary>A flush is propagated even when nothing was there: a replica may hold what the master has already expired.</summary>
+    /// <summary>A flush is propagated even if the database was empty, because a replica may still hold keys that the master has already expired.</summary>
     private static void Finish(CommandContext context)
     {
         context.PropagateVerbatim();

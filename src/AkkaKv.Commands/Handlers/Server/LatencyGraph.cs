@@ -10,7 +10,7 @@ internal static class LatencyGraph
     private const int ColumnsMax = 80;
     private const int Rows = 4;
 
-    // The characters for the bottom, middle and top of a row.
+    // The characters that draw a bar ending at the bottom, middle or top of a text row in the latency chart.
     private const string Marks = "_o#";
 
     /// <summary>Draws the chart of a latency event's latest samples.</summary>

@@ -13,10 +13,10 @@ namespace AkkaKv.Commands.Handlers.Server;
 /// </summary>
 internal sealed record MemoryBreakdown
 {
-    /// <summary>The layout of the data's memory.</summary>
+    /// <summary>The memory usage figures of the store that holds the keys and values.</summary>
     public required StoreMemoryUsage Store { get; init; }
 
-    /// <summary>The memory of the tables at startup.</summary>
+    /// <summary>The memory in bytes that the databases' tables used at startup.</summary>
     public required long Startup { get; init; }
 
     /// <summary>The bytes of old values and flushed databases that running snapshots still need.</summary>
@@ -31,13 +31,13 @@ internal sealed record MemoryBreakdown
     /// <summary>Replica connections, plus the part of the replication buffer that they retain beyond the backlog.</summary>
     public required long ReplicaClients { get; init; }
 
-    /// <summary>The backlog's part of the replication buffer.</summary>
+    /// <summary>The bytes of the replication buffer that belong to the replication backlog.</summary>
     public required long Backlog { get; init; }
 
     /// <summary>The size of the replication buffer.</summary>
     public required long ReplicationBuffers { get; init; }
 
-    /// <summary>The keys tracked for client-side caching, and the source of scripts and libraries.</summary>
+    /// <summary>The memory used by keys tracked for client-side caching, and by the source code of scripts and function libraries.</summary>
     public required long TrackingAndScripts { get; init; }
 
     /// <summary>Bytes waiting to be written to the append-only file.</summary>

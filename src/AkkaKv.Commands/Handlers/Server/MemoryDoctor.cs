@@ -10,7 +10,7 @@ internal static class MemoryDoctor
 {
     private const long Mega = 1024 * 1024;
 
-    // Ratios are meaningless for amounts below this size.
+    // MEMORY DOCTOR ignores amounts of memory below this size, because their ratios are meaningless.
     private const long SignificantBytes = 5 * Mega;
 
     public static void Run(CommandContext context) =>

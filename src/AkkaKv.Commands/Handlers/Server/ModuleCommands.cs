@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Server;
 /// <summary>The MODULE commands.</summary>
 internal static class ModuleCommands
 {
-    /// <summary>MODULE LIST, and the same list in HELLO. Like Redis's built-in module, these modules have no path.</summary>
+    /// <summary>Writes the module list for MODULE LIST and HELLO. Like Redis's built-in module, AkkaKv's built-in modules have no file path.</summary>
     public static void List(CommandContext context)
     {
         ReplyWriter reply = context.Reply;

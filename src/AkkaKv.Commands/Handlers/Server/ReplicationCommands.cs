@@ -8,7 +8,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
-/// <summary>ROLE, REPLICAOF, WAIT, and the hand-over of PSYNC, SYNC and REPLCONF to the replication side.</summary>
+/// <summary>ROLE, REPLICAOF and WAIT, plus PSYNC, SYNC and REPLCONF, which are passed on to the server's replication code.</summary>
 internal static class ReplicationCommands
 {
     public static void Role(CommandContext context)

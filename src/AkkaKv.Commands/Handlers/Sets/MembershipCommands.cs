@@ -79,7 +79,7 @@ internal static class MembershipCommands
         scan.End(cursor);
     }
 
-    /// <summary>Answers a whole set as a set.</summary>
+    /// <summary>Replies with all members of a set, using the RESP set type.</summary>
     public static void ReplyAll(CommandContext context, SetView set)
     {
         context.Reply.Set(set.Count);

@@ -41,7 +41,7 @@ internal static class SketchChecks
         return false;
     }
 
-    /// <summary>Finds the key at an argument. Unlike other types, a sketch must be created before it is used.</summary>
+    /// <summary>Looks up the sketch key that an argument names. Unlike other data types, a sketch must be created explicitly before it is used.</summary>
     public static bool TryFindSketch(this CommandContext context, int index, DataType type, bool forWrite, ReadOnlySpan<byte> missing, out Entry entry) =>
         (forWrite ? context.TryWrite(context.Args[index], type, out entry) : context.TryRead(context.Args[index], type, out entry))
         && context.Require(entry.Exists, missing);

@@ -140,7 +140,7 @@ internal static class AggregateCommands
         }
     }
 
-    /// <summary>The combined score of a member of the first input, if it is in all others too.</summary>
+    /// <summary>Computes the combined score of a member of the first input set, if all other input sets contain that member too.</summary>
     private static bool TryIntersect(Database database, AggregateRequest request, ReadOnlySpan<byte> member, double firstScore, out double score)
     {
         score = ZeroIfNaN(request.Weigh(request.Sources[0].Weight, firstScore));

@@ -11,7 +11,7 @@ internal enum ScoreAggregation
     Min,
     Max,
 
-    /// <summary>The sum of the weights of the inputs that have the member.</summary>
+    /// <summary>AGGREGATE COUNT: a member's score is the sum of the weights of the input sets that contain it.</summary>
     Count,
 }
 
@@ -54,7 +54,7 @@ internal sealed class AggregateRequest
     /// <summary>ZINTERCARD's LIMIT on the count; 0 for no limit.</summary>
     public long Limit { get; private set; }
 
-    /// <summary>Reads the arguments from the number of keys on and looks the keys up; null when it was refused, and the error is written.</summary>
+    /// <summary>Parses the arguments starting at numkeys, and looks up the input keys. On failure, writes the error and returns null.</summary>
     public static AggregateRequest? TryRead(CommandContext context, int numkeysIndex, AggregateOptionFlags words)
     {
         if (!context.TryReadInteger(numkeysIndex, out long count))

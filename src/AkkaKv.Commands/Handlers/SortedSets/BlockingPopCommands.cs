@@ -50,7 +50,7 @@ internal static class BlockingPopCommands
         }
     }
 
-    /// <summary>BZPOPMIN and BZPOPMAX: one member; key, member and score in one array.</summary>
+    /// <summary>BZPOPMIN and BZPOPMAX pop one member, and reply with an array of the key, the member and its score.</summary>
     private sealed class PopWait(bool fromTop) : BlockingCommandHandler
     {
         public override DataType Type => DataType.ZSet;

@@ -55,7 +55,7 @@ internal static class PopCommands
         return true;
     }
 
-    /// <summary>Begins the reply of a pop from several keys, which names the key: key, then the array of pairs.</summary>
+    /// <summary>Begins the reply of ZMPOP or BZMPOP: the key's name, followed by the array of member-score pairs.</summary>
     public static void BeginKeyedReply(CommandContext context, ReadOnlySpan<byte> key)
     {
         context.Reply.Array(2);

@@ -10,7 +10,7 @@ namespace AkkaKv.Commands.Handlers.SortedSets;
 /// <param name="Count">The number of members to pop.</param>
 internal readonly record struct PopRequest(int FirstKey, int KeyCount, bool FromTop, long Count)
 {
-    /// <summary>Reads the arguments from the number of keys on; on failure the error is written.</summary>
+    /// <summary>Parses the arguments of ZMPOP or BZMPOP, starting at numkeys. On failure, writes the error.</summary>
     public static bool TryRead(CommandContext context, int numkeysIndex, out PopRequest request)
     {
         request = default;

@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.SortedSets;
 /// <summary>Whether a range is by rank, score or member.</summary>
 internal enum RangeKind
 {
-    /// <summary>By rank, unless BYSCORE or BYLEX is given.</summary>
+    /// <summary>The range's bounds are ranks, unless the request has BYSCORE or BYLEX.</summary>
     Any,
 
     /// <summary>The range's bounds are ranks.</summary>
@@ -19,7 +19,7 @@ internal enum RangeKind
     Member,
 }
 
-/// <summary>In which order a range is answered.</summary>
+/// <summary>The order in which the members of a sorted set range are returned.</summary>
 internal enum RangeDirection
 {
     /// <summary>The range is returned in ascending order, unless REV is given.</summary>
@@ -54,7 +54,7 @@ internal ref struct RangeRequest
     /// <summary>WITHSCORES: the reply includes the members' scores.</summary>
     public bool WithScores { get; private set; }
 
-    /// <summary>The ranks of a range with both ends included, negative ones counted from the end.</summary>
+    /// <summary>Converts an inclusive start and stop index to sorted set ranks. Negative indexes count from the end.</summary>
     public static RankRange Clamp(long start, long stop, long count)
     {
         start = Math.Max(start < 0 ? start + count : start, 0);

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>Reads scores and the ends of ranges; each TryRead writes the error itself when it returns false.</summary>
+/// <summary>Parses sorted set scores and range bounds. Each TryRead method writes the error reply when it returns false.</summary>
 internal static class ScoreArguments
 {
     private static ReadOnlySpan<byte> InvalidScoreRange => "ERR min or max is not a float"u8;
@@ -23,7 +23,7 @@ internal static class ScoreArguments
         return false;
     }
 
-    /// <summary>As <see cref="TryReadDouble"/>, for a caller with an error of its own.</summary>
+    /// <summary>Parses a floating-point argument like <see cref="TryReadDouble"/>, but leaves the error reply to the caller.</summary>
     public static bool TryParseDouble(this CommandContext context, int index, out double value)
     {
         ReadOnlySpan<byte> text = context.Args[index];

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>Writes members with or without their scores: with scores one flat array in RESP2, an array of pairs in RESP3.</summary>
+/// <summary>Writes sorted set members to a reply. Members with scores form one flat array in RESP2, and an array of pairs in RESP3.</summary>
 internal static class SortedSetReplies
 {
     /// <summary>Begins an array of <paramref name="count"/> members.</summary>

@@ -22,7 +22,7 @@ internal static class SortedSetResultStorage
         long count = result.View.Count;
         if (count > 0)
         {
-            // An expired key is removed first, with its event.
+            // If the destination key has expired, it is removed first, and its "expired" keyspace event is published.
             context.LookupWrite(key);
             result.Store(key);
             context.Touch(context.Database.Find(key));

@@ -17,7 +17,7 @@ internal sealed class SortRequest
     /// <summary>ALPHA: texts are compared, not numbers.</summary>
     public bool IsAlphabetic { get; private set; }
 
-    /// <summary>A BY without an asterisk: the elements stay in the order of the key.</summary>
+    /// <summary>Whether SORT's BY pattern has no asterisk, so that the elements are left in their stored order.</summary>
     public bool IsUnsorted { get; private set; }
 
     /// <summary>The argument index of the BY pattern; 0 if there is none.</summary>
@@ -119,7 +119,7 @@ internal sealed class SortRequest
         }
     }
 
-    /// <summary>Which of <paramref name="length"/> elements are wanted: the first one, and how many.</summary>
+    /// <summary>Applies SORT's LIMIT to <paramref name="length"/> elements, and returns the first index and the number of elements to return.</summary>
     public (int First, int Count) Window(long length)
     {
         long first = Math.Clamp(Offset, 0, length);

@@ -8,7 +8,7 @@ internal struct ClaimOptions
     /// <summary>The argument index after the last id.</summary>
     public int FirstOption;
 
-    /// <summary>When the entries count as delivered, Unix milliseconds.</summary>
+    /// <summary>The delivery time to record for the claimed stream entries, in Unix milliseconds.</summary>
     public long DeliveredAtMs;
 
     /// <summary>The delivery count to set, or null to increment it.</summary>

@@ -21,7 +21,7 @@ internal enum PendingEntryDeletionPolicy
 /// <summary>Checks and removes the references that consumer groups hold to stream entries.</summary>
 internal static class ConsumerGroupReferences
 {
-    /// <summary>Takes an argument as the policy if it names one and none was given before.</summary>
+    /// <summary>Parses an argument as KEEPREF, DELREF or ACKED, unless one of these options was already given.</summary>
     public static bool TryReadPolicy(this CommandContext context, int index, ref PendingEntryDeletionPolicy policy)
     {
         if (policy != PendingEntryDeletionPolicy.None)
@@ -36,7 +36,7 @@ internal static class ConsumerGroupReferences
         return policy != PendingEntryDeletionPolicy.None;
     }
 
-    /// <summary>Whether some group has not read as far as an id.</summary>
+    /// <summary>Whether any consumer group has not yet read the stream up to the given entry id.</summary>
     public static bool IsUnread(this StreamView stream, StreamId id)
     {
         foreach (StreamGroup group in stream.Groups)

@@ -33,7 +33,7 @@ internal static class DeleteCommands
         }
     }
 
-    /// <summary>If a group is given, only entries pending in it are affected.</summary>
+    /// <summary>If a consumer group is given, only the stream entries that are pending in that group are affected.</summary>
     private static void DeleteAll(CommandContext context, Entry entry, StreamGroup group, PendingEntryDeletionPolicy policy, StreamIdListArgument ids)
     {
         if (!entry.Exists)

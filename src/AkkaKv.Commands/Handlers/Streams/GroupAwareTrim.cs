@@ -10,7 +10,7 @@ internal ref struct GroupAwareTrim : ITrimFilter
     private readonly PendingEntryDeletionPolicy _policy;
     private bool _hasKept;
 
-    // The number of entries removed after an entry that is kept.
+    // The number of stream entries that the trim removed from the middle of the stream, that is, after an entry that it kept.
     private long _gapCount;
     private StreamId _lastGap;
 

@@ -187,7 +187,7 @@ internal static class GroupCommands
         context.Reply.Integer(acknowledged);
     }
 
-    /// <summary>Redis's answer to arguments that a container's subcommand does not understand.</summary>
+    /// <summary>Writes Redis's error for a stream subcommand with invalid arguments.</summary>
     internal static void ReplySyntax(CommandContext context)
     {
         string container = StreamReplies.Shown(context.Args[0]).ToUpperInvariant();

@@ -59,11 +59,11 @@ internal static class RadixTreeSize
             end = branch;
         }
 
-        // The root: a run of bytes in front of the first branch or of the only key.
+        // Count the radix tree's root: the bytes that precede the first branch, or the bytes of the only key.
         return nodes + 1 + (end > 0 ? 1 : 0);
     }
 
-    /// <summary>The nodes on one edge of a branch: an optional run, and the branch or leaf at its end.</summary>
+    /// <summary>Counts the radix tree nodes on one edge of a branch: an optional node for bytes without branching, and the branch or leaf at the edge's end.</summary>
     private static int NodesBetween(int branch, int lower) => (lower > branch + 1 ? 1 : 0) + 1;
 
     private static int CommonBytes(StreamId left, StreamId right)

@@ -37,7 +37,7 @@ internal static class StreamIdText
         return false;
     }
 
-    /// <summary>The id of an entry that is to be added: as <see cref="TryReadId"/>, or "ms-*" for the next one of that millisecond.</summary>
+    /// <summary>Parses the id for a new stream entry like <see cref="TryReadId"/>, and also accepts "ms-*" for the next sequence number in that millisecond.</summary>
     public static bool TryReadNewId(this CommandContext context, int index, out StreamId id, out bool hasSequence)
     {
         if (TryParse(context.Args[index], isStrict: true, 0, out id, out hasSequence))
@@ -49,7 +49,7 @@ internal static class StreamIdText
         return false;
     }
 
-    /// <summary>The first id of an interval: "-", an id, or one with "(" before it, which is not part of it.</summary>
+    /// <summary>Parses the start of a stream range: "-" or an entry id. A "(" before the id excludes it from the range.</summary>
     public static bool TryReadIntervalStart(this CommandContext context, int index, out StreamId id)
     {
         if (!TryReadIntervalId(context, index, 0, out id, out bool isExcluded))
@@ -66,7 +66,7 @@ internal static class StreamIdText
         return false;
     }
 
-    /// <summary>The last id of an interval, without a sequence number the last one of that millisecond.</summary>
+    /// <summary>Parses the end of a stream range. An id without a sequence number means the last possible id in that millisecond.</summary>
     public static bool TryReadIntervalEnd(this CommandContext context, int index, out StreamId id)
     {
         if (!TryReadIntervalId(context, index, ulong.MaxValue, out id, out bool isExcluded))

@@ -25,7 +25,7 @@ internal struct StreamReadRequest
     /// <summary>NOACK: delivered entries count as acknowledged.</summary>
     public bool NoAck;
 
-    /// <summary>Pending entries are claimed before new ones are read.</summary>
+    /// <summary>Whether XREADGROUP has the CLAIM option, which claims idle pending entries before it reads new ones.</summary>
     public bool Claims;
 
     /// <summary>The minimum idle time of entries to claim.</summary>

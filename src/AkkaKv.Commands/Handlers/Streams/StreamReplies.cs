@@ -14,14 +14,14 @@ internal static class StreamReplies
         reply.Bulk(text[..id.Write(text)]);
     }
 
-    /// <summary>An entry: its id, and its fields and values in one array.</summary>
+    /// <summary>Writes a stream entry as its id followed by one array of its fields and values.</summary>
     public static void StreamEntry(this ReplyWriter reply, StreamEntry entry)
     {
         reply.Array(2);
         IdAndFields(reply, entry);
     }
 
-    /// <summary>An entry as XREADGROUP CLAIM gives it: also how long it was idle, and how often it was delivered before.</summary>
+    /// <summary>Writes a stream entry for XREADGROUP CLAIM, which adds the entry's idle time and its number of earlier deliveries.</summary>
     public static void ClaimedEntry(this ReplyWriter reply, StreamEntry entry, long idleMs, long deliveries)
     {
         reply.Array(4);
@@ -30,7 +30,7 @@ internal static class StreamReplies
         reply.Integer(deliveries);
     }
 
-    /// <summary>An array of the entries of a range, at most <paramref name="count"/>; 0: all.</summary>
+    /// <summary>Writes an array of at most <paramref name="count"/> entries from a stream range; a count of 0 means all.</summary>
     public static void StreamRange(this ReplyWriter reply, StreamRange range, long count)
     {
         UnfinishedAggregateReply array = reply.BeginArray();
@@ -51,7 +51,7 @@ internal static class StreamReplies
         context.PropagateArgument(text[..id.Write(text)]);
     }
 
-    /// <summary>A name as Redis repeats it in an error: a zero byte ends it.</summary>
+    /// <summary>Cuts a name at its first zero byte, as Redis does when it quotes the name in an error.</summary>
     public static string Shown(ReadOnlySpan<byte> name) => ErrorText.Shown(name, max: int.MaxValue);
 
     private static void IdAndFields(ReplyWriter reply, StreamEntry entry)

@@ -270,7 +270,7 @@ internal static class StreamWriteCommands
         }
         else if (!options.HasSequence && id.Ms == lastId.Ms)
         {
-            // The sequence must not overflow into the next millisecond, because the client specified this one.
+            // The sequence number must not overflow into the next millisecond, because the client specified the id's millisecond part.
             id = lastId.Sequence < ulong.MaxValue ? new StreamId(id.Ms, lastId.Sequence + 1) : lastId;
         }
 

@@ -11,7 +11,7 @@ internal struct TrimOptions
     private const long DefaultEntries = 10_000;
     private const long DefaultEntriesMax = 1_000_000;
 
-    /// <summary>The argument with the threshold; 0 if nothing is trimmed.</summary>
+    /// <summary>The argument index of the MAXLEN or MINID threshold; 0 if the stream is not trimmed.</summary>
     public int ThresholdArgument;
 
     /// <summary>The trim's strategy, threshold and limit.</summary>
@@ -20,7 +20,7 @@ internal struct TrimOptions
     /// <summary>How trimming treats entries that consumer groups still need.</summary>
     public PendingEntryDeletionPolicy Policy;
 
-    /// <summary>The argument with the producer of XADD's IDMP or IDMPAUTO; 0 if there is none.</summary>
+    /// <summary>The argument index of the producer id in XADD's IDMP or IDMPAUTO option; 0 if there is none.</summary>
     public int ProducerArgument;
 
     /// <summary>IDMPAUTO: the idempotent id is derived from the fields. With IDMP it is the argument after the producer.</summary>
@@ -29,7 +29,7 @@ internal struct TrimOptions
     /// <summary>XADD's NOMKSTREAM: a missing stream is not created.</summary>
     public bool IsForExistingOnly;
 
-    /// <summary>The argument with XADD's id.</summary>
+    /// <summary>The argument index of XADD's entry id.</summary>
     public int IdArgument;
 
     /// <summary>The id that XADD was given, if one was.</summary>

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Strings;
 
-/// <summary>DELEX, DELIFEQ and DIGEST: removing a string only while it has the value that the client knows.</summary>
+/// <summary>DELEX and DELIFEQ, which delete a string only if its value meets a condition, and DIGEST, which returns a hash of the value for such conditions.</summary>
 internal static class CompareCommands
 {
     /// <summary>DIGEST key: null if the key is missing.</summary>

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Strings;
 
-/// <summary>APPEND and SETRANGE: writes into a value.</summary>
+/// <summary>APPEND and SETRANGE, which change part of a string value.</summary>
 internal static class EditCommands
 {
     /// <summary>APPEND key value: the new length.</summary>

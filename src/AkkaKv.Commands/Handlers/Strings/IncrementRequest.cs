@@ -18,10 +18,10 @@ internal struct IncrementRequest
     /// <summary>The floating-point increment from BYFLOAT.</summary>
     public ExtendedFloat FloatIncrement { get; private set; }
 
-    /// <summary>The index of LBOUND's number; 0 when there is none. Its type is known only after all options are read.</summary>
+    /// <summary>The argument index of INCREX's LBOUND value; 0 if there is none. Whether the bound is an integer or a float is known only after all options are parsed.</summary>
     public int LowerArgument { get; private set; }
 
-    /// <summary>The index of UBOUND's number; 0 when there is none.</summary>
+    /// <summary>The argument index of INCREX's UBOUND value; 0 if there is none.</summary>
     public int UpperArgument { get; private set; }
 
     /// <summary>SATURATE: a result beyond a bound becomes that bound.</summary>

@@ -3,7 +3,7 @@ namespace AkkaKv.Commands.Handlers.Strings;
 /// <summary>One run of bytes that both strings share; both ends included, as LCS IDX shows them.</summary>
 public readonly record struct LcsMatchRange(int FirstStart, int FirstEnd, int SecondStart, int SecondEnd)
 {
-    /// <summary>How many bytes the run has.</summary>
+    /// <summary>The length in bytes of a matching range that LCS found in both strings.</summary>
     public int Length => FirstEnd - FirstStart + 1;
 }
 
@@ -65,7 +65,7 @@ public sealed class LongestCommonSubsequence
         return text;
     }
 
-    /// <summary>The shared runs of at least <paramref name="minimumLength"/> bytes, last one first.</summary>
+    /// <summary>Returns the matching ranges of the two strings that have at least <paramref name="minimumLength"/> bytes, the last range first.</summary>
     public List<LcsMatchRange> Runs(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, long minimumLength)
     {
         List<LcsMatchRange> runs = [];

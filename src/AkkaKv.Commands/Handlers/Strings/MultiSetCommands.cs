@@ -67,7 +67,7 @@ internal static class MultiSetCommands
             DeterministicPropagation.Set(context, key, context.Args[i + 1], expireAtMs, keepsExpiry);
             if (options.HasExpiry)
             {
-                // Redis publishes this event first for MSETEX, but last for SET.
+                // Redis publishes the "expire" keyspace event before the "set" event for MSETEX, but after it for SET.
                 context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "expire"u8, key);
             }
 

@@ -147,7 +147,7 @@ internal static class SetCommands
         context.PropagateInstead("SET"u8, key, context.Args[2]);
     }
 
-    /// <summary>Reads the number of SET's and GETEX's expiry option; without one the time is "never". False when an error was answered.</summary>
+    /// <summary>Parses the time in the expiry option of SET or GETEX; without that option the key never expires. On failure, writes the error and returns false.</summary>
     internal static bool TryReadExpiry(CommandContext context, in StringOptions options, out long expireAtMs)
     {
         expireAtMs = Database.NoExpiry;

@@ -52,7 +52,7 @@ public enum StringOptionFlags
 
 /// <summary>The options of SET (from argument 3), GETEX (from argument 2) and MSETEX (after its values).</summary>
 /// <param name="Flags">The options that were given.</param>
-/// <param name="ExpiryArgument">The index of the expiry's number; 0 when there is none.</param>
+/// <param name="ExpiryArgument">The argument index of the time after EX, PX, EXAT or PXAT; 0 if there is none.</param>
 /// <param name="ComparedArgument">The index of the value or digest after IFEQ and its relatives; 0 if there is none.</param>
 public readonly record struct StringOptions(StringOptionFlags Flags, int ExpiryArgument, int ComparedArgument = 0)
 {

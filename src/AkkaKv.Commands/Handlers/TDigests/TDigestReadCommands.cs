@@ -91,7 +91,7 @@ internal static class TDigestReadCommands
         context.ReplyField("Observations"u8, digest.Observations);
         context.ReplyField("Total compressions"u8, digest.Compressions);
 
-        // Redis's figure: a pointer, and a mean and a weight for the whole capacity. MEMORY USAGE has the real one.
+        // Report the memory size as Redis computes it: one pointer, plus a mean and a weight for each centroid that the t-digest can hold. MEMORY USAGE reports the real size.
         context.ReplyField("Memory usage"u8, sizeof(long) + (2L * sizeof(double) * digest.Capacity));
     }
 
@@ -136,7 +136,7 @@ internal static class TDigestReadCommands
             return (value > digest.Max) == reverse ? RankBeforeFirst : total;
         }
 
-        // Halves are rounded towards the end from which the ranks count, so that the first observation has rank 0.
+        // A rank that ends in .5 is rounded towards the end from which ranks are counted, so that the first observation has rank 0.
         double below = digest.FractionBelow(value) * total;
         long whole = (long)below;
         return reverse ? total - whole - (below - whole >= 0.5 ? 1 : 0) : whole + (below - whole > 0.5 ? 1 : 0);

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
 
-/// <summary>The commands that list the names in a vector set.</summary>
+/// <summary>VRANGE and VRANDMEMBER, which list the names of a vector set's elements.</summary>
 internal static class ListingCommands
 {
     private const int KeptRanks = 4096;

@@ -13,7 +13,7 @@ internal static class SimilarityCommand
     /// <summary>The default of FILTER-EF, for each result that is asked for.</summary>
     private const int EffortPerResult = 100;
 
-    // A search within these limits takes a millisecond or two, and allocates nothing.
+    // The limits of a short VSIM search, which takes a millisecond or two and allocates nothing.
     private const int ShortSearchSteps = 20;
     private const int ShortReplyMax = 4096;
     private const int ShortFilterSteps = 1 << 18;
@@ -52,7 +52,7 @@ internal static class SimilarityCommand
         }
     }
 
-    /// <summary>Runs VSIM in one go. Returns false if the search must be short but is not; a filter's cost is known only by trying.</summary>
+    /// <summary>Runs VSIM without pausing for other requests. Returns false if only a short search is allowed and this one is too long; a filter's cost is known only by running it.</summary>
     private static bool TryAnswerAtOnce(
         CommandContext context, VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, in SimilarityOptions options, bool mustBeShort)
     {

@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Search.Shards;
 
 /// <summary>A router's request for one stage of a query; see <see cref="ShardQueryProtocol"/>.</summary>
 /// <param name="Name">The name of the query stage: BEGIN, SCORE or MERGE.</param>
-/// <param name="Fingerprint">The fingerprint of the index definition that produced the inputs.</param>
+/// <param name="Fingerprint">The hash of the search index definition with which the shards computed this query stage's inputs.</param>
 /// <param name="Inputs">The text statistics or partial results from all shards.</param>
 internal sealed record QueryStage(string Name, string Fingerprint, ReadOnlyMemory<byte>[] Inputs)
 {

@@ -28,7 +28,7 @@ internal static class RoutedSearchRequests
         handler(context);
     });
 
-    /// <summary>The error for a command that concerns all shards.</summary>
+    /// <summary>The error for a search command that must run on all shards but was sent to only one.</summary>
     public static string Refusal(CommandContext context) =>
         $"ERR {context.Row.Name.ToUpperInvariant()} concerns all shards, and this node has only some slots; "
             + $"send it to the router, outside of transactions and scripts";

@@ -42,10 +42,10 @@ internal sealed class SearchedSlots
     public static SlotMap RequireAny(ClusterState cluster) =>
         cluster.HasSlots ? cluster.NewestMap! : throw new SearchException("TRYAGAIN A shard's master does not have its slots; no partial result is given");
 
-    /// <summary>Formats slots for a router.</summary>
+    /// <summary>Formats a list of hash slots for a shard's reply to a router.</summary>
     public static string Describe(IEnumerable<SlotSpan> spans) => string.Join(' ', SlotRange.Join(spans.Select(span => span.Range)));
 
-    /// <summary>Wraps the steps so that they fail as soon as one of the slots has moved away, because its keys are then being removed.</summary>
+    /// <summary>Wraps a search query's steps so that the query fails as soon as a searched hash slot moves to another shard, because that slot's keys are then being removed.</summary>
     public IEnumerable<WorkStep> Guard(IEnumerable<WorkStep> steps)
     {
         Check();

@@ -8,12 +8,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Search.Shards;
 
-/// <summary>Reads FT.SEARCH or FT.AGGREGATE, from the command's name on.</summary>
+/// <summary>Parses an FT.SEARCH or FT.AGGREGATE request, starting at the command name.</summary>
 internal delegate IQueryRequest RequestReader(CommandContext context, in Arguments request, IndexDefinition index);
 
-/// <summary>
-/// FT.SEARCH and FT.AGGREGATE at a node of a cluster with slots: the stages that a router asks for, or a whole query while this shard has every slot.
-/// </summary>
+/// <summary>Runs FT.SEARCH and FT.AGGREGATE on a node of a sharded cluster. It runs the query stage that a router requests, or the whole query if this shard owns every hash slot.</summary>
 internal static class ShardQueries
 {
     /// <summary>

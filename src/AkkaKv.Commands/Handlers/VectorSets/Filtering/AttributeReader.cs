@@ -29,10 +29,7 @@ internal static class AttributeReader
         return -1;
     }
 
-    /// <summary>
-    /// Reads the value at a position and returns its end. Filters have no objects, so it is -1 for one, and for an array that holds one. Strings keep their
-    /// escapes.
-    /// </summary>
+    /// <summary>Reads the JSON value at a position and returns where it ends; strings keep their escapes. Filters do not support objects, so an object, or an array that contains one, returns -1.</summary>
     public static int Read(ReadOnlySpan<byte> json, int at, out FilterValue value)
     {
         if (!Is(json, at, '['))

@@ -26,7 +26,7 @@ internal enum FilterSymbol
     Power,
 }
 
-/// <summary>A token of a filter, and an instruction of its program.</summary>
+/// <summary>A token of a VSIM filter expression. Tokens also serve as the instructions of the compiled filter.</summary>
 /// <param name="Symbol">The token's kind.</param>
 /// <param name="Value">A literal's value, or a field's name.</param>
 internal readonly record struct FilterToken(FilterSymbol Symbol, FilterValue Value = default);

@@ -12,13 +12,13 @@ internal enum FilterValueKind
     /// <summary>A string in the attributes, without escapes.</summary>
     PlainText,
 
-    /// <summary>A string of the attributes that had escapes, in the evaluator's buffer.</summary>
+    /// <summary>A string from a vector set element's attributes that contained escapes. Its unescaped text is in the filter evaluator's buffer.</summary>
     UnescapedText,
 
-    /// <summary>A range of the program's list items.</summary>
+    /// <summary>A list literal in the filter, stored as a range of the compiled filter's list items.</summary>
     LiteralList,
 
-    /// <summary>An array in the attributes, with its brackets.</summary>
+    /// <summary>A JSON array in a vector set element's attributes, including its brackets.</summary>
     AttributeList,
 }
 
