@@ -26,13 +26,13 @@ internal interface IMembership
     /// <param name="actorName">The target actor's name below <c>/user</c>.</param>
     ICanTell At(Address address, string actorName);
 
-    /// <summary>The reply target for a message's sender. Replies stay in order with other messages to its node.</summary>
+    /// <summary>Returns the target to which replies to a message's sender are sent. Replies stay in order with other messages to the sender's node.</summary>
     ICanTell At(IActorRef sender) => sender;
 }
 
 /// <summary>A member of the cluster. As a message, it reports the member's current status.</summary>
 /// <param name="Address">The member's Akka address.</param>
-/// <param name="Uid">Distinguishes the actor systems that have had this address.</param>
+/// <param name="Uid">A unique id that distinguishes the successive actor systems that have used the member's address.</param>
 /// <param name="Roles">The member's <see cref="RoleNames"/>, in ordinal order.</param>
 /// <param name="Status">The member's status in the cluster.</param>
 internal sealed record ClusterMember(Address Address, long Uid, IReadOnlyList<string> Roles, ClusterMemberStatus Status);

@@ -9,10 +9,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Cluster;
 
-/// <summary>
-/// The binary layouts of <see cref="NodeMessage"/>: fields in the order of the record, integers little-endian, strings as
-/// UTF-8 with a 7-bit encoded length. The manifest picks a layout from a closed set; it is never turned into a type.
-/// </summary>
+/// <summary>Serialises each <see cref="NodeMessage"/> in binary: fields in declaration order, integers little-endian, strings as UTF-8 with a 7-bit encoded length. Akka's manifest string selects one of a fixed set of layouts, and is never resolved as a type name.</summary>
 public sealed class NodeMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     private const string AnnouncementManifest = "node-announcement/1";

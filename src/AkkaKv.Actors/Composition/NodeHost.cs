@@ -26,7 +26,7 @@ public sealed class NodeHost : INodeListener
         Queries = new NodeQueries(_node);
     }
 
-    /// <summary>Completes when the node has stopped for any reason. Fails if a defect has ended it after its start.</summary>
+    /// <summary>Completes when the node has stopped for any reason. The task fails if a bug has terminated the node after its start.</summary>
     public Task WhenStopped => _stopped.Task;
 
     /// <inheritdoc cref="RunningNode.EndPoint"/>

@@ -17,10 +17,7 @@ internal sealed class SentinelDispatcher : MessageDispatcher
     private readonly Lock _gate = new();
     private volatile bool _mayWait = true;
 
-    /// <summary>
-    /// Creates a dispatcher that chooses the thread again for each message. The deadline is needed because Akka otherwise runs one message more than the
-    /// throughput setting.
-    /// </summary>
+    /// <summary>Creates a dispatcher that chooses the thread again for each message. It sets a throughput deadline, because Akka otherwise runs one message more than the throughput setting allows.</summary>
     public SentinelDispatcher(MessageDispatcherConfigurator configurator) : base(configurator) => (Throughput, ThroughputDeadlineTime) = (1, 1);
 
     /// <inheritdoc/>

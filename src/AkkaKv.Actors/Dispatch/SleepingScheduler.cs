@@ -16,13 +16,10 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
 {
     private static readonly long Beat = TimeSpan.FromMilliseconds(50).Ticks;
 
-    /// <summary>
-    /// Timers count whole milliseconds, so they fall due up to this long after a multiple of 50 ms. The scheduler delays its aligned wake-ups by the same time,
-    /// so that all timers fire in one wake-up.
-    /// </summary>
+    /// <summary>The delay that the scheduler adds to its wake-ups at multiples of 50 ms, so that all aligned timers fire in one wake-up. Timers count whole milliseconds, so they can fall due this much after the multiple.</summary>
     private static readonly long Lag = TimeSpan.FromMilliseconds(1.25).Ticks;
 
-    /// <summary>A timer for which <see cref="IsIdle"/> is true still fires once per this interval.</summary>
+    /// <summary>The interval at which a periodic timer still fires while <see cref="IsIdle"/> says that it has no work.</summary>
     private static readonly long IdleInterval = TimeSpan.FromSeconds(4).Ticks;
 
     /// <summary>Batched heartbeats are flushed after this many scheduler entries have run, even if more entries are due.</summary>

@@ -47,7 +47,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     /// <param name="sentinel">The sentinel actor, which is notified of nodes and their states.</param>
     /// <param name="router">The router actor, which is notified of the masters to forward to.</param>
     /// <param name="settings">The node's settings, which locate its cluster record; null: no record is kept.</param>
-    /// <param name="rejoin">The state kept from before the node rejoined.</param>
+    /// <param name="rejoin">The state that the node actor keeps when the node leaves and rejoins the cluster.</param>
     public NodeActor(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings, RejoinState rejoin)
     {
         var machine = Context.GetMachine();
@@ -258,10 +258,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         }
     }
 
-    /// <summary>
-    /// Pub/sub messages published at this node's own master arrive by replication. A new announcement from this node makes that master stop also sending them
-    /// over the cluster connection.
-    /// </summary>
+    /// <summary>Pub/sub messages published at this node's own master already arrive by replication. This node announces itself again, so that its master stops sending a second copy over the cluster connection.</summary>
     private void OnPublished(MessagePublished message)
     {
         if (IsFromThisNode)

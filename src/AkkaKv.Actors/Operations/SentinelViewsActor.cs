@@ -11,7 +11,7 @@ internal sealed class CollectSentinelViews
     public static readonly CollectSentinelViews Instance = new();
 }
 
-/// <summary>The views of the sentinels that answered in time.</summary>
+/// <summary>The status reports (views of the cluster) of the sentinels that answered in time.</summary>
 internal sealed record SentinelViews(IReadOnlyList<SentinelOutlook> Views);
 
 /// <summary>Queries several sentinels in parallel, answers the requester when all have replied or the timeout expires, and stops.</summary>

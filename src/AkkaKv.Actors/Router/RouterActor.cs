@@ -14,10 +14,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Router;
 
-/// <summary>
-/// <c>/user/router</c>: one stable port for plain clients. It forwards each client to the node that the sentinels call the
-/// master, and carries the clients over to the next one.
-/// </summary>
+/// <summary><c>/user/router</c>: offers one stable port to clients that do not support Sentinel. It forwards each client to the master that the sentinels name, and moves the clients to the new master after a failover.</summary>
 public sealed class RouterActor : HandlerActor, IWithTimers
 {
     private readonly RouterCore _router;

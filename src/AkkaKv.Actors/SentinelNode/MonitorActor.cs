@@ -48,7 +48,7 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
 
     /// <summary>The Akka props that create a <see cref="MonitorActor"/>. The master's monitor is created inside the actor, and is never shared.</summary>
     /// <param name="create">Creates the monitor of the master.</param>
-    /// <param name="tls">The certificates for connections to instances; null: without TLS.</param>
+    /// <param name="tls">The TLS certificates for connections to the monitored data nodes; null if TLS is not used.</param>
     /// <param name="traffic">Counts the bytes on the connections to the monitored instances.</param>
     /// <param name="slotMap">The version of the slot map that the sentinel has accepted last.</param>
     public static Props Props(Func<MasterMonitor> create, TlsContext? tls, TrafficCounters traffic, Func<long> slotMap) =>

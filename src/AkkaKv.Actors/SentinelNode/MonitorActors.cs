@@ -9,9 +9,9 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.SentinelNode;
 
-/// <summary>Runs the monitors as watched children of the sentinel's actor.</summary>
+/// <summary>Runs a sentinel's monitors (one per monitored master) as child actors of the sentinel's actor, which watches them for termination.</summary>
 /// <param name="context">The context of the sentinel's actor, which is the parent of the monitor actors.</param>
-/// <param name="tls">The certificates for connections to instances; null: without TLS.</param>
+/// <param name="tls">The TLS certificates for connections to the monitored data nodes; null if TLS is not used.</param>
 /// <param name="traffic">Counts the bytes on the connections to the monitored instances.</param>
 /// <param name="slotMap">The version of the slot map that the sentinel has accepted last. Called on the monitors' threads.</param>
 internal sealed class MonitorActors(IActorContext context, TlsContext? tls, TrafficCounters traffic, Func<long> slotMap) : IMonitorHost

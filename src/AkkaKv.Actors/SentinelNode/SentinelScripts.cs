@@ -57,7 +57,7 @@ internal sealed class SentinelScripts(IActorRef self, IActorWorkScheduler turns,
 
     private void Perform()
     {
-        // A script that fails to start appends further effects to the outbox during this loop.
+        // The list of pending actions can grow during this loop, because a script that fails to start adds further actions to it.
         for (var index = 0; index < _outbox.Count; index++)
         {
             switch (_outbox[index])

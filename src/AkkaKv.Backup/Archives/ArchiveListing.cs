@@ -10,13 +10,13 @@ namespace AkkaKv.Backup.Archives;
 /// <param name="Bytes">The size of the base snapshots and logs that the range's restore points use. Ranges can share these files.</param>
 internal sealed record RestorableRange(long FromMs, long ToMs, bool IsContinuous, int Shards, long Bytes);
 
-/// <summary>A FLUSHALL, or a FLUSHDB with its database, at the time when it reached the first shard.</summary>
+/// <summary>A FLUSHALL or FLUSHDB command recorded in a backup, with the time at which it reached the first shard and, for FLUSHDB, the database number.</summary>
 internal sealed record ListedFlush(long TimeMs, string Command, int? Database, string Client);
 
 /// <summary>What an archive can restore, according to its manifests.</summary>
 /// <param name="Ranges">The restorable time ranges, sorted by time.</param>
 /// <param name="Flushes">The recorded FLUSHALL and FLUSHDB commands, sorted by time.</param>
-/// <param name="Interrupted">The folders of backup runs that have no restore point, because they were interrupted or are still running.</param>
+/// <param name="Interrupted">The folders of backup runs that were interrupted, or are still running, and so have no restore point.</param>
 /// <param name="Problems">A sentence for each backup whose manifest is damaged or missing.</param>
 internal sealed record ArchiveListing(
     IReadOnlyList<RestorableRange> Ranges, IReadOnlyList<ListedFlush> Flushes, IReadOnlyList<string> Interrupted, IReadOnlyList<string> Problems)

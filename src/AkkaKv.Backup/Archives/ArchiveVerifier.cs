@@ -113,7 +113,7 @@ internal sealed class ArchiveVerifier
                 return chains;
             }
 
-            // A running continuous backup may have pruned the manifest's pages meanwhile.
+            // A running continuous backup may meanwhile have deleted the files that hold the manifest's older entries.
             _problems.RemoveRange(known, _problems.Count - known);
         }
     }

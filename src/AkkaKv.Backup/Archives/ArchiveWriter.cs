@@ -15,7 +15,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     private const long EarlyFlushBytes = 8 << 20;
     private const long PointBytesPerShard = 256;
 
-    /// <summary>How long a process that is about to end waits for deletions that a later run can also do.</summary>
+    /// <summary>How long a process that is about to exit waits for pending deletions of archive files. A later backup run can finish them.</summary>
     private const long CleaningPatienceMs = 2_000;
 
     private readonly ArchiveFiles _files;
@@ -43,7 +43,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         Reader = new ArchiveReader(files, [backup]);
     }
 
-    /// <summary>The backup chains (a snapshot and its log) that were not ended, oldest first. Retention keeps each of them until it is ended.</summary>
+    /// <summary>The backup chains (each a snapshot and its log) whose logs may still grow, oldest first. Retention does not delete a chain before its log has ended.</summary>
     public IReadOnlyList<BackupChain> Resumable { get; private set; } = [];
 
     public bool IsFull => _failure is null && _batch.Bytes + _storingBytes >= FullBytes;

@@ -1,7 +1,7 @@
 namespace AkkaKv.Backup.Archives;
 
 /// <summary>A chain in an archive: one master's snapshot (the base) and its replication stream after that (the log).</summary>
-/// <param name="Id">The chain's id, unique in the archive.</param>
+/// <param name="Id">The id of the backup chain (a snapshot and its log), unique in the archive.</param>
 /// <param name="Shard">The shard's name.</param>
 /// <param name="BaseOffset">The replication offset of the base snapshot, at which the log begins.</param>
 /// <param name="BaseBytes">The size of the base snapshot in bytes.</param>
@@ -14,7 +14,7 @@ namespace AkkaKv.Backup.Archives;
 internal sealed record BackupChain(
     string Id, string Shard, long BaseOffset, long BaseBytes, StreamPosition End, string? Replaces, IReadOnlyList<DatabaseEvent> Events)
 {
-    /// <summary>The time of the first restore point that refers to this chain, if any.</summary>
+    /// <summary>The time of the first restore point that uses this backup chain (a snapshot and its log), if there is one.</summary>
     public long? FirstPointMs { get; init; }
 }
 

@@ -11,7 +11,7 @@ internal interface IArchiveWriter
     /// <summary>Whether too much data is queued for the store. The recorder then adds nothing until this is false again.</summary>
     bool IsFull { get; }
 
-    /// <summary>Begins a chain, whose base snapshot holds the data as of the given replication offset.</summary>
+    /// <summary>Begins a backup chain: a base snapshot of the data at the given replication offset, followed by the replication log from that offset.</summary>
     IBaseSnapshotWriter BeginBase(string shard, string replicationId, long offset);
 
     /// <summary>Appends a copy of complete, committed commands and transactions to a backup chain's log, which then ends at <paramref name="end"/>.</summary>
@@ -25,7 +25,7 @@ internal interface IArchiveWriter
     /// </summary>
     void AddPoint(RestorePoint point);
 
-    /// <summary>Ends a chain: no later restore point will refer to it.</summary>
+    /// <summary>Ends a backup chain (a snapshot and its log). No later restore point will refer to it.</summary>
     void EndChain(string chainId);
 
     /// <summary>Waits until all added logs and restore points are stored in the archive.</summary>

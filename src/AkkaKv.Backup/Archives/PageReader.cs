@@ -4,9 +4,9 @@ using AkkaKv.Backup.Archives.Format;
 
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>Reads <see cref="PagedList{T}"/>s, and caches the pages that it has read last.</summary>
+/// <summary>Reads the lists of a backup manifest (<see cref="PagedList{T}"/>), whose older items are stored in separate files called pages. It caches the most recently read pages.</summary>
 /// <param name="files">Access to the archive's files.</param>
-/// <param name="damaged">An optional callback for each damaged page. With a callback, a damaged page counts as empty.</param>
+/// <param name="damaged">An optional callback for each damaged page (a file with older manifest entries). If it is set, a damaged page is treated as empty.</param>
 internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? damaged = null)
 {
     private const int CachedPages = 32;
@@ -45,7 +45,7 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
         return default;
     }
 
-    /// <summary>Finds the last item of a paged list whose key is at most <paramref name="max"/>.</summary>
+    /// <summary>Finds the last item of a backup manifest's list whose key is at most <paramref name="max"/>.</summary>
     public async Task<T?> FindLastAsync<T>(string folder, PagedListType<T> kind, PagedList<T> list, long max, CancellationToken stop)
         where T : class =>
         list.Items.LastOrDefault(item => kind.Keys(item).Min <= max)
@@ -68,7 +68,7 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
     public async Task<List<StoredChain>> ReadChainsAsync(string backup, Manifest manifest, CancellationToken stop) =>
         [.. await ReadAllAsync(ArchiveNames.Index(backup), ManifestListTypes.Chains, manifest.EndedChains, stop), .. manifest.Chains];
 
-    /// <summary>Adds the names of all pages of a list, without reading those at the lowest level.</summary>
+    /// <summary>Collects the names of all files (pages) that store a backup manifest's list. The pages form a tree, whose leaves need not be read for this.</summary>
     public async Task CollectNamesAsync<T>(string folder, PagedListType<T> kind, PagedList<T> list, HashSet<string> names, CancellationToken stop)
     {
         names.UnionWith(list.Pages.Select(link => link.File.Name));

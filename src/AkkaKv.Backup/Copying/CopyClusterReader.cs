@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>Reads the source or the target of a copy directly, so that checks do not depend on the work archive or the replay.</summary>
+/// <summary>Reads the source or target cluster of a live copy directly, so that checks depend neither on the copy's local staging archive nor on the replay of that archive.</summary>
 internal sealed class CopyClusterReader(JobEventLoop loop, ServerConnectionOptions access, JobProgress progress)
 {
     public ServerConnectionOptions Access => access;

@@ -18,7 +18,7 @@ internal sealed class CopySession(
     private long _retryDelayMs = 1_000;
     private long _retryAtMs = long.MinValue;
 
-    /// <summary>The slots that differed in a comparison. They are rebuilt once all snapshots of the compared restore point have been replaced.</summary>
+    /// <summary>The hash slots whose data differed between source and target. They are rebuilt on the target once new snapshots have replaced all those of the compared restore point.</summary>
     private (SlotSet Slots, RestorePoint Compared)? _repair;
     private bool _hasRepaired;
 

@@ -3,7 +3,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>The pause of one of the source's masters. Calls cannot be cancelled, so that no CLIENT PAUSE is in flight when the pause is ended.</summary>
+/// <summary>Pauses writes on one master of a copy's source cluster. Its calls cannot be cancelled, so that no CLIENT PAUSE is still in flight when the pause is ended.</summary>
 internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, ServerConnection connection) : IDisposable
 {
     /// <summary>How long the source stays paused if this process dies.</summary>

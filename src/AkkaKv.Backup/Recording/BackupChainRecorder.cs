@@ -23,7 +23,7 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
 
     public string Topic { get; } = $"Stream of {shard}";
 
-    /// <summary>The chain's log; null until a base snapshot is stored.</summary>
+    /// <summary>The state of the replication log that follows the shard's base snapshot; null until that snapshot is stored.</summary>
     public BackupChainLogState? Log { get; private set; }
 
     /// <summary>The estimated bytes of the base snapshot that are still to be read.</summary>
@@ -33,9 +33,7 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
 
     public bool Awaits(Checkpoint checkpoint) => _session?.Awaits(checkpoint) == true;
 
-    /// <summary>
-    /// Passes a checkpoint to the replication link. Opens a link if there is none, because the checkpoint proves that its server is a working master.
-    /// </summary>
+    /// <summary>Passes a checkpoint (a master's committed replication offset) to the replication link. If no link is open, it opens one, because the checkpoint proves that the server is a working master.</summary>
     public void Commit(Checkpoint checkpoint)
     {
         if (_session is not null)

@@ -25,9 +25,7 @@ internal sealed class BackupRecorderContext(
     /// <summary>Wakes the recorder when a checkpoint request or a log has made progress, or a task has ended.</summary>
     public EventLoopSignal Changed { get; } = new(loop);
 
-    /// <summary>
-    /// The latest pause in which the masters hold back their replies. Clients wait during it, so slow work on the event loop must wait until it ends.
-    /// </summary>
+    /// <summary>The latest pause during which the masters hold back their replies for a consistent restore point. Clients are waiting meanwhile, so slow work on the backup's event loop is put off until the pause ends.</summary>
     public CheckpointBarrier? Hold { get; set; }
 
     public RestorePoint? LastPoint { get; set; }
@@ -72,7 +70,7 @@ internal sealed class BackupRecorderContext(
 
     public static bool IsUnknownCommand(string error) => error.Contains("ERR unknown command", StringComparison.Ordinal);
 
-    /// <summary>Logs a message once, until its topic is resolved.</summary>
+    /// <summary>Logs a message about a problem once, and not again until that problem has been resolved.</summary>
     public void Warn(string topic, string message)
     {
         if (_logged.Add((topic, message)))

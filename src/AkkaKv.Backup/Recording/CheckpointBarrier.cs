@@ -12,7 +12,7 @@ internal sealed class CheckpointBarrier(JobEventLoop loop, int masters, int leng
 
     public bool IsOver { get; private set; }
 
-    /// <summary>Whether all masters had answered before any was released.</summary>
+    /// <summary>Whether all masters had answered CHECKPOINT MARK before any of them resumed replying to clients.</summary>
     public bool IsComplete => _unmarked == 0;
 
     public void CountMark()

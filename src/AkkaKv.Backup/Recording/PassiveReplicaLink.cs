@@ -109,7 +109,7 @@ internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection con
         _isStreaming = true;
         connection.SilenceMaxMs = long.MaxValue;
 
-        // Valkey's CLUSTER SETSLOT waits for every replica from version 8 on. The ACK suppresses the reply, which would end the link.
+        // Valkey's CLUSTER SETSLOT waits for every replica that reports version 8 or later. The command is sent with an ACK, which suppresses the master's reply; a reply would end the replication link.
         if (_knowsVersions)
         {
             connection.Send("REPLCONF", "version", "7.2.0", "ACK", "0");

@@ -8,7 +8,7 @@ internal sealed record RecorderOptions
 
     public long PointIntervalMs { get; init; } = 100;
 
-    /// <summary>A chain gets a new base snapshot when its log is larger than both this size and its current base.</summary>
+    /// <summary>A shard's backup gets a new base snapshot when its replication log is larger than both this size and the current base snapshot.</summary>
     public long RebaseMinBytes { get; init; } = 64 << 20;
 
     /// <summary>

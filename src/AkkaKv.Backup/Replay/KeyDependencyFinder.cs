@@ -13,7 +13,7 @@ internal sealed class KeyDependencyFinder(KeySelection selection)
     private readonly ReplicationCommandAssembler _buffer = new();
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
 
-    /// <summary>For each key that the selection does not need so far, the keys from which it derives.</summary>
+    /// <summary>Maps each key that is not yet selected for replay to the keys from which its value was derived, as by RENAME.</summary>
     private readonly Dictionary<byte[], HashSet<byte[]>> _inputsOf = new(ByteKeyComparer.Instance);
 
     public Task RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> log, CancellationToken stop) =>

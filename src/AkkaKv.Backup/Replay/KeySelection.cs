@@ -7,10 +7,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>
-/// The keys of a chain that are replayed: the wanted ones, and their inputs. An input is another key from which a wanted one derives, as by RENAME or
-/// SUNIONSTORE. It is replayed under a temporary name and removed at the end.
-/// </summary>
+/// <summary>The keys to replay from one shard's snapshot and log: the requested keys and their inputs. An input is another key from which a requested key was derived, as by RENAME or SUNIONSTORE; it is replayed under a temporary name and removed at the end.</summary>
 internal sealed class KeySelection(SlotSet slots, byte[]? glob)
 {
     private static readonly Lazy<int[]> TagOfSlot = new(FindTags);

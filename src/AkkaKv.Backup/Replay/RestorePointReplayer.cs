@@ -10,10 +10,10 @@ namespace AkkaKv.Backup.Replay;
 /// </summary>
 internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader archive, IReplayTarget target, JobProgress progress)
 {
-    /// <summary>The stream states at the positions that earlier calls have reached.</summary>
+    /// <summary>The replay state (selected database, functions and search indexes) at each log position that earlier calls have reached.</summary>
     private readonly Dictionary<(string ChainId, long Offset), ReplayStreamState> _states = [];
 
-    /// <summary>The key selection for each shard position that was verified, with the input keys that the verification found.</summary>
+    /// <summary>The keys to replay for each shard position that has been verified. They include the keys from which verification found the requested keys to be derived, as by RENAME.</summary>
     private readonly Dictionary<ShardPosition, KeySelection> _checked = [];
     private readonly HashSet<string> _reportedLosses = [];
     private FunctionLibrarySet? _sentLibraries;

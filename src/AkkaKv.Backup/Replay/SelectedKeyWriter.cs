@@ -26,7 +26,7 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
     /// <summary>Whether a write was skipped because the selection lacks a key that the write reads. The selected keys are wrong from that write on.</summary>
     public bool LacksInput { get; private set; }
 
-    /// <summary>Writes a string that the selection needs.</summary>
+    /// <summary>Writes a string key that is selected for replay to the target.</summary>
     public void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
         if (expireAtMs == Database.NoExpiry)
@@ -78,7 +78,7 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
         }
     }
 
-    /// <summary>Notes a key that is not replayed, so that verification still sees the marker keys of an unfinished restore into the source.</summary>
+    /// <summary>Notes a key that is not replayed. Verification uses this to find the keys that show that the source cluster was itself in the middle of a restore.</summary>
     public void Skip(ReadOnlySpan<byte> key, bool exists)
     {
         if (target is VerifyingTarget check && selection.Slots.Has(KeySlot.Of(key)))
@@ -87,7 +87,7 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
         }
     }
 
-    /// <summary>Removes the temporary copies of input keys whose real names hash to the given slots.</summary>
+    /// <summary>Removes the temporary keys that were replayed only because selected keys derive from them, if their original names hash to the given slots.</summary>
     public async Task RemoveInputsAsync(SlotSet slots, CancellationToken stop)
     {
         foreach (var input in selection.Inputs.Where(input => slots.Has(KeySlot.Of(input))))

@@ -6,7 +6,7 @@ internal interface IRestoreSource
     /// <summary>The backup's users, as lines of ACL LIST.</summary>
     IReadOnlyList<string> Users { get; }
 
-    /// <summary>Reads and checks everything for a target with this many databases. Returns the source's part of the report.</summary>
+    /// <summary>Reads and validates all data to restore, for a target with the given number of databases. Returns a restore report with the fields about the source filled in.</summary>
     Task<RestoreReport> CheckAsync(int databases, CancellationToken stop);
 
     /// <summary>Writes the functions, the search indexes, and the keys of some slots, which are empty at the target.</summary>

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Restoring;
 
-/// <summary>A target in which clearing removes only the keys that match a glob, and the replay's temporary keys.</summary>
+/// <summary>Wraps the target of a restore so that clearing hash slots removes only the keys that match a glob, and the temporary keys that the replay has created.</summary>
 internal sealed class KeyPatternTarget(ClusterTarget target, byte[] glob) : IReplayTarget
 {
     public bool IsFull => target.IsFull;

@@ -58,10 +58,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
     private async Task<RestorePoint> FindNewestAsync(CancellationToken stop) => (await archive.FindPointsAsync(long.MaxValue, stop)).Before
         ?? throw new BackupException(BackupFailureKind.Damaged, "The archive has no complete backup. Check its name, and whether the backup has finished");
 
-    /// <summary>
-    /// Whether a later restore point is close enough to represent the requested time. Each shard's log must end soon after that time, at the point or at a
-    /// flush. A point that continues no earlier log belongs to another backup, which may have been taken after the data was lost.
-    /// </summary>
+    /// <summary>Whether a later restore point is close enough to stand for the requested time. Each shard's replayed log must end soon after that time, either at the restore point or at a flush command. A restore point that continues no earlier log belongs to another backup, which may have been taken after the data was lost.</summary>
     private async Task<bool> IsNearAsync(RestorePoint before, RestorePoint later, CancellationToken stop)
     {
         var continues = later.TimeMs == atMs;
@@ -108,7 +105,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
             }
         }
 
-        // It is unknown whether a slot moved before or after the flush, so either chain may have only some of its keys there.
+        // It is unknown whether a hash slot moved before or after the flush, so at the flush each of the two shards' backups may have only some of the slot's keys.
         var doubtful = new SlotSet(cuts.SelectMany(cut => cut.Position.Slots.Except(cut.FormerSlots).Ranges)).Intersect(flushed);
         if (!doubtful.IsEmpty)
         {
@@ -124,7 +121,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         return point with { TimeMs = Math.Min(point.TimeMs, atMs!.Value), Shards = shards, IsOrdered = shards.Count == 1 };
     }
 
-    /// <summary>The slots that a shard had at an earlier restore point, in a backup chain that a full resync has ended since.</summary>
+    /// <summary>Finds the hash slots that a shard owned at an earlier restore point, if a full resync has since ended the snapshot and log that the point refers to.</summary>
     private async Task<SlotSet> FindSlotsByNameAsync(RestorePoint earlier, ShardPosition position, CancellationToken stop)
     {
         var name = (await archive.FindChainAsync(position.ChainId, stop)).Shard;

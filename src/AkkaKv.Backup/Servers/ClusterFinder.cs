@@ -54,7 +54,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
             {
                 var failure = Explain(round, views);
 
-                // Until a layout is found, a reported cluster id may come from a node that has another cluster's directory.
+                // Until the cluster's layout is found, a reported cluster id cannot be trusted: the node may have been started with another cluster's data directory.
                 if (_last is null)
                 {
                     _clusterId = "";
@@ -74,10 +74,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
         }
     }
 
-    /// <summary>
-    /// The first layout fixes the cluster id, so it needs a master that serves. One without a lease may have lost its disk, or may have another cluster's
-    /// directory.
-    /// </summary>
+    /// <summary>The first layout found determines the cluster id, so it must come from a master that serves clients. A master without a write lease may have lost its disk, or may be using another cluster's data directory.</summary>
     private static bool IsServed(ClusterLayout layout, List<NodeClusterReport> views) =>
         views.Exists(node => !node.LacksLease && layout.Masters.Any(master => master.Address == node.Address));
 

@@ -157,8 +157,7 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerConnectionOptions acces
             return ReadClusterNodes(view, (await connection.RequireAsync(["CLUSTER", "NODES"], stop)).Text);
         }
 
-        // Nodes list each other with the port, plain or TLS, that they use among themselves. If all use the same two ports, this node's listeners show which
-        // one we need.
+        // Nodes report each other's plain or TLS port, whichever they use among themselves. If all nodes use the same pair of ports, this node's own listening ports show which port to connect to.
         var (plain, secure) = (ListenerPort(view.Info, "tcp"), ListenerPort(view.Info, "tls"));
         var (wanted, unwanted) = access.Tls is null ? (plain, secure) : (secure, plain);
         return view with

@@ -11,7 +11,7 @@ internal sealed class SingleMasterSelector(HostPort given)
     private readonly HashSet<string> _histories = [];
     private readonly HashSet<string> _processes = [];
 
-    /// <summary>Servers that were seen as masters at the same time as ours. They lack its later writes.</summary>
+    /// <summary>The servers that were seen as masters at the same time as the selected master. They lack the selected master's later writes.</summary>
     private readonly HashSet<HostPort> _detached = [];
     private NodeClusterReport? _last;
 
@@ -42,8 +42,7 @@ internal sealed class SingleMasterSelector(HostPort given)
             return best;
         }
 
-        // Servers that have all restarted cannot be recognised. Only the operator's address is trusted then. A new AkkaKv cluster may have got its id
-        // meanwhile.
+        // If all servers have restarted, none can be recognised as part of the cluster, so only the address that the operator gave is trusted. A new AkkaKv cluster may have got its id meanwhile.
         var history = views.FirstOrDefault(node => node.Address == given)?.ReplicationId;
         return masters.Find(node => node.ReplicationId == history && (node.ClusterId.Length == 0 || _last.HasCheckpoints));
     }

@@ -260,7 +260,7 @@ internal sealed class CommandBatch
         return _bytes.WrittenCount;
     }
 
-    /// <summary>One command of a batch. A pair entry holds only a string's key and value, to be sent within an MSET.</summary>
+    /// <summary>One command in a batch for the target cluster. An entry for a plain string holds only the key and value, and is sent as part of an MSET.</summary>
     public record struct BatchedCommand(int Database, Range Bytes, Range Slots, bool IsPair)
     {
         public bool IsApplied { get; set; }

@@ -5,16 +5,16 @@ internal sealed class JobMarkerKeyState(string key)
 {
     public string Key => key;
 
-    /// <summary>The slots whose writes this marker key tracks.</summary>
+    /// <summary>The hash slots whose writes are tracked by this marker key, which a restore or copy updates in each of its transactions.</summary>
     public SlotSet Slots { get; set; } = SlotSet.None;
 
-    /// <summary>The marker key's last acknowledged value; null: no value is expected.</summary>
+    /// <summary>The last value of the restore's or copy's progress marker key that the target has acknowledged; null if no value is expected.</summary>
     public string? Confirmed { get; set; }
 
     /// <summary>The marker value set by a transaction whose outcome is unknown, and the callback to run if the transaction was applied.</summary>
     public (string Value, Action? OnApplied)? Pending { get; set; }
 
-    /// <summary>Records the marker key's final value, which no transaction in flight can change any more.</summary>
+    /// <summary>Records the final value of the restore's or copy's progress marker key, once no transaction in flight can change it any more.</summary>
     public void Settle(string value)
     {
         if (Pending is { } pending && pending.Value == value)

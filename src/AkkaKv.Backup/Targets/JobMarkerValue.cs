@@ -9,16 +9,16 @@ namespace AkkaKv.Backup.Targets;
 /// </summary>
 /// <param name="Job">The kind of job that set the marker key: "restore" or "copy".</param>
 /// <param name="Description">A description of the job's source, for operators.</param>
-/// <param name="Run">A random id of the process that writes the marker key.</param>
+/// <param name="Run">A random id of the restore or copy process that writes this progress marker key on the target.</param>
 internal sealed record JobMarkerValue(string Job, string Description, string Run)
 {
     public const string KeyPattern = "akkakv:*";
     private const string Separator = " | ";
 
-    /// <summary>A number that grows with each transaction of the run, so that no marker value stands for two states.</summary>
+    /// <summary>A number that grows with each transaction of the restore or copy, so that the progress marker key never has the same value for two different states of the target.</summary>
     public long Sequence { get; init; }
 
-    /// <summary>The number of marker keys that the run has set, so that a reader can detect a missing one.</summary>
+    /// <summary>How many progress marker keys the restore or copy has set on the target, so that a reader can detect a missing one.</summary>
     public long Marks { get; init; }
 
     public bool IsComplete { get; init; }
@@ -29,7 +29,7 @@ internal sealed record JobMarkerValue(string Job, string Description, string Run
     public static string KeyOf(string job, int slot) =>
         string.Create(CultureInfo.InvariantCulture, $"akkakv:{(job == "copy" ? "copy-in-progress" : "restore-incomplete")}:{{{SlotHashTags.Of(slot)}}}");
 
-    /// <summary>Parses a marker key's value. Text in any other format is treated as the marker of an unknown restore.</summary>
+    /// <summary>Parses the value of a key that marks an unfinished restore or copy. A value in an unrecognised format is treated as marking an unknown restore.</summary>
     public static JobMarkerValue Parse(string text)
     {
         if (text.Split(Separator, 3) is not [_, var fields, var description])
@@ -51,7 +51,7 @@ internal sealed record JobMarkerValue(string Job, string Description, string Run
         long Number(string name) => long.TryParse(Text(name), CultureInfo.InvariantCulture, out var number) ? number : 0;
     }
 
-    /// <summary>Combines the values of all marker keys on a target into one summary.</summary>
+    /// <summary>Combines the values of all keys that mark an unfinished restore or copy on a target into one summary of that job.</summary>
     public static UnfinishedJobMarker? Summarize(IEnumerable<string> texts, IReadOnlyList<TargetShard> shards)
     {
         var marks = texts.Select(Parse).ToList();

@@ -32,7 +32,7 @@ internal sealed class TargetMasterInfo(InfoLines info, Dictionary<string, string
 
     public IEnumerable<int> UsedDatabases => Enumerable.Range(0, Databases).Where(database => KeysIn(database) > 0);
 
-    /// <summary>The number of keys on the master, including marker keys.</summary>
+    /// <summary>The number of keys on the master, including the keys that mark an unfinished restore or copy.</summary>
     public long Keys => UsedDatabases.Sum(KeysIn);
 
     public static async Task<TargetMasterInfo> ReadAsync(ServerConnection connection, CancellationToken stop)

@@ -16,10 +16,10 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     private readonly List<JobMarkerKeyState> _marks = [];
     private readonly Dictionary<TargetShard, JobMarkerKeyState> _markOf = [];
 
-    /// <summary>The ids of earlier runs whose marker keys this run found at its start, and may replace.</summary>
+    /// <summary>The ids of earlier restore or copy runs whose progress marker keys this run found on the target at its start. This run may replace those keys.</summary>
     private HashSet<string>? _formerRuns;
 
-    /// <summary>The masters at the last complete recovery.</summary>
+    /// <summary>The target's masters as of the last time that the job fully recovered from a failure.</summary>
     private IReadOnlyList<TargetShard>? _known;
     private long _knownSinceMs;
     private long _sequence;
@@ -27,23 +27,19 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     /// <summary>Whether import-mode is turned on and expected to stay on.</summary>
     public bool KeepsImportMode { get; set; }
 
-    /// <summary>Whether the target is fully loaded. This is written into the marker keys; data loss resets it.</summary>
+    /// <summary>Whether the target is fully loaded. The flag is stored in the job's progress marker keys on the target, and is cleared if the target loses data.</summary>
     public bool IsComplete { get; set; }
 
-    /// <summary>The position and key count of a suspended job. They are written into the marker keys unless data was lost.</summary>
+    /// <summary>The position at which the job was suspended, and the target's key count at that time. Both are stored in the job's progress marker keys, unless the target has lost data.</summary>
     public (string Position, long Keys)? Suspension { get; set; }
 
     /// <summary>The slots that may have lost data since the caller last reset this set.</summary>
     public SlotSet Lost { get; set; } = SlotSet.None;
 
-    /// <summary>
-    /// The marker keys of a suspended run whose data the caller may rely on. If they have changed when this run starts, all slots count as lost.
-    /// </summary>
+    /// <summary>The progress marker keys that a suspended run left on the target, whose data the caller may want to keep. If these keys have changed when this run starts, all hash slots are treated as having lost data.</summary>
     public IReadOnlyDictionary<string, string>? Inherited { get; set; }
 
-    /// <summary>
-    /// The error for a target whose marker keys are gone. Only an operator can tell whether the target was promoted, or has lost the data of those shards.
-    /// </summary>
+    /// <summary>The error for a target from which the keys that mark the running job have disappeared. Only an operator can tell whether the target was promoted to normal use, or has lost the data of those shards.</summary>
     public static BackupException MarksAreGone(string job) => new(
         BackupFailureKind.InUse,
         $"The target's marks are gone, as after a promotion. This {job} has stopped, because clients may be using it. If nobody promoted it, it has lost data: "
@@ -87,7 +83,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         }),
         stop);
 
-    /// <summary>Removes the marker keys of this run and of earlier runs.</summary>
+    /// <summary>Removes from the target the keys that mark an unfinished restore or copy, both this run's and those of earlier runs.</summary>
     public Task RemoveMarksAsync(CancellationToken stop) => masters.RetryAsync(() => RemoveMarksExceptAsync([], stop), stop);
 
     private async Task RecoverAsync(CancellationToken stop)
@@ -125,7 +121,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
 
         await masters.EachAsync(shard => FenceAsync(shard, found, stop));
 
-        // The marker keys are written after the keys that slot moves have imported, so from then on each marker key tracks its whole shard.
+        // The job's progress marker keys are written after any keys that slot moves have imported. So from then on, an intact marker key shows that its whole shard has lost no writes.
         await masters.EachAsync(
             shard => RunAsync(shard, KeepsImportMode ? new ShardTransaction().With(0, "CONFIG", "SET", "import-mode", "yes") : new(), stop));
         _marks.RemoveAll(mark => !_markOf.ContainsValue(mark));
@@ -179,7 +175,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         }
     }
 
-    /// <summary>Returns why a shard may have lost data even though all marker keys have the expected values, or null.</summary>
+    /// <summary>Returns a reason why a shard may have lost data even though all of the job's progress marker keys have the expected values; null if there is no such reason.</summary>
     private string? FindLossWithoutTrace(TargetShard shard)
     {
         if (_known is null || !KeepsImportMode)
@@ -218,9 +214,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         mark.Confirmed = null;
     }
 
-    /// <summary>
-    /// Fences a shard by rewriting the marker keys in it. The one that this run uses for the shard comes last, so that the connection keeps watching it.
-    /// </summary>
+    /// <summary>Aborts any transaction still in flight on a shard, by rewriting the progress marker keys that such transactions WATCH. This run's own marker key is written last, so that the connection keeps watching it.</summary>
     private async Task FenceAsync(TargetShard shard, SortedDictionary<string, string> found, CancellationToken stop)
     {
         foreach (var mark in _marks.Where(mark => masters.OwnerOf(mark.Key) == shard).OrderBy(mark => mark == _markOf[shard]))

@@ -1,7 +1,7 @@
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>The keys and users on the target of a restore or copy, and any unfinished job there.</summary>
-/// <param name="Keys">The number of keys in all shards and databases, without marker keys.</param>
+/// <param name="Keys">The number of keys in all shards and databases of the target, not counting the keys that mark an unfinished restore or copy.</param>
 /// <param name="Shards">The number of shards that have slots.</param>
 /// <param name="Databases">The smallest number of databases of any master.</param>
 /// <param name="Mark">The unfinished restore or copy that the marker keys describe; null if there is none.</param>

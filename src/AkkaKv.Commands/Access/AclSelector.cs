@@ -2,7 +2,7 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>One set of rules of a user: a command is allowed when one of its selectors allows the command with all its keys and channels.</summary>
+/// <summary>An ACL selector: one set of a user's permission rules. A request is allowed if one of the user's selectors allows the command and all of its keys and channels.</summary>
 internal sealed class AclSelector
 {
     public AclSelector(CommandTable table)

@@ -24,10 +24,7 @@ internal sealed class FilePasswords
         }
     }
 
-    /// <summary>
-    /// Whether ACL SETUSER tries to set passwords that differ from the file's. A complete user with hashes, as sent by masters and restores, is accepted, but
-    /// its passwords are ignored.
-    /// </summary>
+    /// <summary>Whether ACL SETUSER tries to set passwords that differ from those in the user's password file. A full user definition with password hashes, as masters and restores send it, is accepted, but its passwords are ignored.</summary>
     /// <param name="changed">The user with the rules applied.</param>
     /// <param name="rules">The rules given to ACL SETUSER.</param>
     public bool Forbids(AclUser changed, List<string> rules) =>

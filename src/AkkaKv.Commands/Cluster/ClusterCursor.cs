@@ -15,10 +15,8 @@ namespace AkkaKv.Commands.Cluster;
 /// been scanned completely. After a map change only the slots below <see cref="Slot"/> count as scanned, and some keys are returned twice.
 /// </remarks>
 /// <param name="Slot">The first slot that the scan has not finished.</param>
-/// <param name="MapVersion">
-/// The version of the slot map that applied to all hash table passes since slot <paramref name="Base"/>; 0 if no pass has begun.
-/// </param>
-/// <param name="Base">The slot at which the scan's first pass under <paramref name="MapVersion"/> began.</param>
+/// <param name="MapVersion">The version of the slot map that has been in force since the scan reached hash slot <paramref name="Base"/>; 0 if the scan has not begun on any shard.</param>
+/// <param name="Base">The hash slot at which the scan first began to read a shard under slot map version <paramref name="MapVersion"/>.</param>
 /// <param name="Table">Identifies the hash table in which <paramref name="Position"/> is valid.</param>
 /// <param name="Position">The scan cursor within the shard's hash table.</param>
 internal readonly record struct ClusterCursor(int Slot, long MapVersion = 0, int Base = 0, uint Table = 0, ulong Position = 0)

@@ -1,9 +1,6 @@
 namespace AkkaKv.Backup.Archives.Format;
 
-/// <summary>
-/// The root of one backup, from which all of its files are reached. These records are the JSON of docs/archive-format.md: renaming a property changes the
-/// format.
-/// </summary>
+/// <summary>The manifest of one backup: the index file that directly or indirectly refers to all of the backup's other files. Its records are serialised as the JSON in docs/archive-format.md, so renaming a property changes the file format.</summary>
 /// <param name="Sequence">The sequence number in the manifest's file name. The manifest with the highest number is current.</param>
 /// <param name="Run">The run number, which grows with each start of the continuous backup.</param>
 /// <param name="Writer">A random id for each backup run, so that two writers never write identical manifests.</param>
@@ -26,13 +23,13 @@ internal sealed record Manifest(
 /// </summary>
 internal sealed record PagedList<T>(PageLink[] Pages, T[] Items);
 
-/// <summary>A link to a page of a paged list, with the page's height above the items and the smallest and largest key below it.</summary>
+/// <summary>A reference to a page, a file that holds older items of a list in the backup manifest. Pages form a tree; the reference has the page's height in that tree, and the smallest and largest key of the items below it.</summary>
 internal sealed record PageLink(StoredFile File, int Level, long Min, long Max);
 
-/// <summary>The name, size and checksum of an archive file in the folder of its chain or paged list.</summary>
+/// <summary>The name, size and checksum of a file in a backup archive. The name is relative to the folder of the backup chain or manifest list that the file belongs to.</summary>
 internal sealed record StoredFile(string Name, long Bytes, string Sha256);
 
-/// <summary>The part of a log that begins at a replication offset.</summary>
+/// <summary>One stored segment of a backup's replication log, and the replication offset at which the segment begins.</summary>
 internal sealed record LogSegment(long Offset, StoredFile File)
 {
     public const int BytesMax = 4 << 20;

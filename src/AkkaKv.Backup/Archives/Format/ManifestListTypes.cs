@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup.Archives.Format;
 
-/// <summary>Describes one type of paged list: the number of items per page, their search keys, and how items are validated when read.</summary>
+/// <summary>Describes one kind of list in a backup manifest, whose older items are stored in separate files (pages): the number of items per page, the items' search keys, and how items are validated when read.</summary>
 internal sealed record PagedListType<T>(int PageItems, Func<T, (long Min, long Max)> Keys, Func<T, bool> IsValidItem)
 {
     private const int LevelMax = 16;
@@ -10,7 +10,7 @@ internal sealed record PagedListType<T>(int PageItems, Func<T, (long Min, long M
             && list.Items.All(IsValidItem);
 }
 
-/// <summary>The types of paged lists in a backup manifest.</summary>
+/// <summary>The kinds of lists in a backup manifest whose older items are stored in separate files.</summary>
 internal static class ManifestListTypes
 {
     /// <summary>The largest valid offset or size, chosen so that their sums cannot overflow.</summary>

@@ -2,7 +2,7 @@ using AkkaKv.Backup.Archives.Format;
 
 namespace AkkaKv.Backup.Archives.Writing;
 
-/// <summary>The chains, log data and restore points that the next manifest will add.</summary>
+/// <summary>The new snapshots, log data and restore points that will be added to the backup archive with its next manifest.</summary>
 internal sealed class ArchiveBatch
 {
     public List<StoredChain> NewChains { get; } = [];
@@ -41,7 +41,7 @@ internal sealed class BackupChainUpdate
 
     public bool HasEnded { get; set; }
 
-    /// <summary>Appends commands to the last segment. They are split only if they are larger than a segment.</summary>
+    /// <summary>Appends commands to the log's last segment file. The commands are split across segments only if they are larger than one segment.</summary>
     public void Append(ReadOnlySpan<byte> commands)
     {
         while (!commands.IsEmpty)

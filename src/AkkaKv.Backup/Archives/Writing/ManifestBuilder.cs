@@ -2,7 +2,7 @@ using AkkaKv.Backup.Archives.Format;
 
 namespace AkkaKv.Backup.Archives.Writing;
 
-/// <summary>Stores the segments and pages of the next manifest, and notes the files that it no longer needs.</summary>
+/// <summary>Builds a backup's next manifest. It stores the new log segments and the files for older manifest entries, and records which files are no longer needed.</summary>
 internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, CancellationToken stop)
 {
     /// <summary>
@@ -71,7 +71,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
             return manifest;
         }
 
-        // Collected separately, so that no file is deleted if a damaged page aborts the pruning.
+        // The obsolete files are collected in a separate list, so that none is deleted if a damaged manifest file aborts the pruning.
         var dropped = new UnusedArchiveFiles();
         manifest = manifest with
         {

@@ -2,12 +2,12 @@ using AkkaKv.Backup.Archives.Format;
 
 namespace AkkaKv.Backup.Archives.Writing;
 
-/// <summary>Names and writes the files of one run, and makes changed copies of <see cref="PagedList{T}"/>s.</summary>
+/// <summary>Names and writes the archive files of one backup run. It also makes updated copies of the manifest's lists (<see cref="PagedList{T}"/>), whose older items are stored in separate files.</summary>
 internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken stop)
 {
     private const int LinksPerPage = 16;
 
-    /// <summary>How many of a paged list's newest items stay in the manifest, where they can still be replaced.</summary>
+    /// <summary>How many of a list's newest items stay in the backup manifest itself, where they can still be replaced. Older items move to separate files.</summary>
     private const int KeptItems = 2;
 
     private long _lastNumber;
@@ -26,7 +26,7 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
                 BackupFailureKind.InUse, $"Another process has written {files.PathOf($"{folder}/{name}")}. Run only one follower for each archive.");
     }
 
-    /// <summary>Builds a list from pages and the items after them, and moves surplus items into new pages.</summary>
+    /// <summary>Builds a backup manifest's list from its existing page files and the newer items, and moves the items that do not fit in the manifest into new page files.</summary>
     public async Task<PagedList<T>> BuildAsync<T>(string folder, PagedListType<T> kind, PageLink[] pages, T[] items)
     {
         var paged = Math.Max(0, items.Length - KeptItems) / kind.PageItems * kind.PageItems;
@@ -43,14 +43,11 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
         return new PagedList<T>(pages, items[paged..]);
     }
 
-    /// <summary>Shrinks a paged list that will not grow any more to a single page link.</summary>
+    /// <summary>Moves all items of a finished list out of the backup manifest into page files, so that the manifest keeps only one reference to them.</summary>
     public async Task<PagedList<T>> CloseAsync<T>(string folder, PagedListType<T> kind, PagedList<T> list) =>
         list.Pages.Length + list.Items.Length <= KeptItems ? list : new PagedList<T>([await WritePageAsync(folder, kind, list)], []);
 
-    /// <summary>
-    /// Removes items from the front while <paramref name="drops"/> returns true. Pages whose keys are all below <paramref name="unreadBelow"/> are dropped
-    /// without being read.
-    /// </summary>
+    /// <summary>Removes items from the front of a backup manifest's list while <paramref name="drops"/> returns true. A file of items whose keys are all below <paramref name="unreadBelow"/> is dropped without being read.</summary>
     public async Task<PagedList<T>> DropAsync<T>(
         string folder, PagedListType<T> kind, PagedList<T> list, Func<T, bool> drops, long unreadBelow, UnusedArchiveFiles unused)
     {
