@@ -43,7 +43,7 @@ public sealed class CommandContext
     /// <summary>The connection that the command came from.</summary>
     public ClientSession Session { get; internal set; }
 
-    /// <summary>The command's row in the command table.</summary>
+    /// <summary>The running command's entry in the command table.</summary>
     public CommandRow Row { get; internal set; }
 
     /// <summary>The request. <c>Args[0]</c> is the command name; for a subcommand, <c>Args[1]</c> is the subcommand name.</summary>
@@ -72,10 +72,7 @@ public sealed class CommandContext
     /// <summary>Whether the command comes from this server's master. Such commands ignore local expiry and read-only mode.</summary>
     public bool IsFromMaster => Session.Kind == SessionKind.Master;
 
-    /// <summary>
-    /// Whether the command repeats what another server has executed: this server's master, the source of a slot move, or the source of an import. Only that
-    /// other server decides which keys have expired.
-    /// </summary>
+    /// <summary>Whether the command replays a write from another server: this server's master, the source of a slot move, or a server whose data is being imported. Only that other server decides which keys have expired.</summary>
     internal bool IsReplicated => IsFromMaster || Session.Import is not null || (Session.ReplaysStream && IsFromImportTool);
 
     /// <summary>
@@ -229,7 +226,7 @@ public sealed class CommandContext
         }
     }
 
-    /// <summary>For <see cref="NotifyOverwrite"/>: the type of a key that was looked up. Null if the key is missing, or those events are off.</summary>
+    /// <summary>Returns the type of a key that was looked up, to be passed to <see cref="NotifyOverwrite"/>. Returns null if the key is missing, or if keyspace events for overwritten keys are off.</summary>
     internal DataType? TypeAt(Database database, ReadOnlySpan<byte> key) =>
         Engine.KeyChanges.AnnouncesOverwrites && database.Find(key) is { Exists: true } entry ? entry.Type : null;
 
@@ -316,7 +313,7 @@ public sealed class CommandContext
         return -1;
     }
 
-    /// <summary>Replies with the arity error, for argument counts that the row's arity cannot rule out.</summary>
+    /// <summary>Replies with the wrong-number-of-arguments error, for argument counts that the arity in the command table cannot rule out.</summary>
     public void WrongArgumentCount() => Reply.Error($"ERR wrong number of arguments for '{Row.FullName}' command");
 
     /// <summary>Replies that the subcommand or its argument count is invalid, quoting the command and subcommand.</summary>

@@ -142,7 +142,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Which commands are paused by CLIENT PAUSE, a failover or a missing lease.</summary>
     public PauseState Pause { get; } = new();
 
-    /// <summary>What clients may do on the master of a shard with a quorum.</summary>
+    /// <summary>Whether clients may read and write, if this node is the master of a shard that uses a quorum.</summary>
     public QuorumAccessState Shard { get; } = new();
 
     /// <summary>The status of the node's cluster, for INFO; null: there is none.</summary>
@@ -200,7 +200,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Closes client connections.</summary>
     public SessionClosing Closing { get; }
 
-    /// <summary>Session changes that routers must learn about when they reconnect.</summary>
+    /// <summary>The changes to client sessions that routers must be told about when they reconnect.</summary>
     public RouterReconnectHistory Routers { get; }
 
     /// <summary>The engine's periodic and background work between requests.</summary>
@@ -212,7 +212,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>The search indexes.</summary>
     public IndexCatalog Indexes { get; }
 
-    /// <summary>Runs long queries in slices.</summary>
+    /// <summary>Runs long search queries in short time slices between other requests.</summary>
     internal QueryScheduler Queries { get; }
 
     /// <summary>Receives the host's events about replication, the disk and other servers.</summary>
@@ -233,7 +233,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>The clients that are disconnected when the server stops being a master.</summary>
     internal DemotedMasterClients DemotedMasterClients { get; }
 
-    /// <summary>Requests forwarded to the new master after a handover.</summary>
+    /// <summary>Forwards requests to the new master after this node has handed over the master role.</summary>
     internal NewMasterForwarder SuccessorForwarder { get; }
 
     /// <inheritdoc cref="CommandRunner.EndedAtNanoseconds"/>
@@ -409,7 +409,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>The text of INFO EVERYTHING, outside of any command.</summary>
     public string Describe(long nowMs) => InfoCommand.Everything(new CommandContext(this) { NowMs = nowMs });
 
-    /// <summary>Blocks the session on <paramref name="state"/>; the handler writes no reply. Not allowed inside a transaction.</summary>
+    /// <summary>Blocks the session until the wait described by <paramref name="state"/> ends; the command's handler writes no reply. Not allowed inside a transaction.</summary>
     internal void Block(ClientSession session, BlockedState state)
     {
         session.Blocked = state;
@@ -451,12 +451,12 @@ public sealed class CommandEngine : IDisposable
 
     internal bool IsForeign(ReadOnlySpan<byte> key) => MoveMarks.IsMarked || ForeignKeys.Hides(key);
 
-    /// <summary>The initial access clock of a new key under the current maxmemory-policy.</summary>
+    /// <summary>The access clock (the LRU time or LFU counter used for eviction) that a new key gets under the current maxmemory-policy.</summary>
     private uint EntryClockAt(long nowMs) => Settings.MaxMemoryPolicy.CountsUses ? LfuCounter.New(nowMs) : AccessClock.At(nowMs);
 
     /// <summary>Converts access clocks to and from the idle times and frequencies in an RDB file.</summary>
     public AccessClockConverter KeyUseAt(long nowMs) => new(Settings.MaxMemoryPolicy, Settings.LfuDecayMinutes, nowMs);
 
-    /// <summary>Sets the initial access clock for keys created from now on.</summary>
+    /// <summary>Sets the initial access clock (the LRU time or LFU counter used for eviction) for keys created from now on.</summary>
     internal void SetEntryClock(long nowMs) => Store.NewEntryClock = EntryClockAt(nowMs);
 }

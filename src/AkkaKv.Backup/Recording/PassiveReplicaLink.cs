@@ -109,7 +109,7 @@ internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection con
         _isStreaming = true;
         connection.SilenceMaxMs = long.MaxValue;
 
-        // Valkey's CLUSTER SETSLOT waits for every replica that reports version 8 or later. The command is sent with an ACK, which suppresses the master's reply; a reply would end the replication link.
+        // Report version 7.2.0, because Valkey's CLUSTER SETSLOT waits for every replica of version 8 or later. Adding ACK to the REPLCONF suppresses the master's reply, which would end the replication link.
         if (_knowsVersions)
         {
             connection.Send("REPLCONF", "version", "7.2.0", "ACK", "0");

@@ -10,9 +10,7 @@ namespace AkkaKv.Commands.Cluster;
 /// Makes a newly started data node wait for the users and settings that were set through a router; its own files may lack them. Until then it serves no data or
 /// messages, and clients cannot grant themselves permissions. Any master that owns slots can supply them.
 /// </summary>
-/// <remarks>
-/// A master that owns slots does not wait, because it may be the only one. Times are monotonic milliseconds, except those named <c>nowMs</c>.
-/// </remarks>
+/// <remarks>A master that owns hash slots does not wait for the cluster's settings, because it may be the only such master. Times in this class are monotonic milliseconds, except those named <c>nowMs</c>.</remarks>
 public sealed class ClusterSettingsWait : ISessionHost
 {
     /// <summary>
@@ -112,7 +110,7 @@ public sealed class ClusterSettingsWait : ISessionHost
             return false;
         }
 
-        // A node that does not know its cluster has only its own files to go by, and an operator may read the data loaded from them.
+        // A node that does not know its cluster has only the users and settings from its own files, so an operator may read the data loaded from those files.
         return (flags & (CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.PubSub | CommandFlags.RunsScript)) != 0
             || ((flags & CommandFlags.ReadOnly) != 0 && (engine.Cluster!.IsKnown || (engine.Replication.IsReplica && engine.Replication.IsMasterLinkUp)))
             || (row.FullName is "acl|setuser" or "acl|deluser" or "config|set" or "monitor"

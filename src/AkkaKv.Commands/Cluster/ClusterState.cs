@@ -34,10 +34,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>The version of the slot map that the host has on disk; null if it does not persist the map.</summary>
     public long? DurableMapVersion { get; set; }
 
-    /// <summary>
-    /// Whether the slot map of <see cref="View"/> is on disk. Keys of other shards' slots are deleted only then, so that sentinels that lose their state can
-    /// learn the new owner.
-    /// </summary>
+    /// <summary>Whether the slot map of <see cref="View"/> has been saved to disk. Keys in other shards' slots are deleted only after that, so that sentinels that lose their state can learn the slots' new owner from this node.</summary>
     public bool IsMapDurable => !(DurableMapVersion < View.Map?.Version);
 
     /// <summary>Whether the slots and the nodes of all shards are known.</summary>
@@ -131,7 +128,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
         && ((IsHolding && OwnMove!.Has(slot)) || (Import is { IsComplete: true } import && import.Move.Has(slot) && !Owns(slot))
             || _rights.IsMovedByAnother(slot));
 
-    /// <summary>The unfinished moves of a former master of this shard. They must end before their slots are served.</summary>
+    /// <summary>The slot moves that a former master of this shard began and did not finish. Their hash slots are not served until these moves end.</summary>
     public IEnumerable<SlotMove> MovesLeftBehind => View.Map?.Moves.Where(move => move.From == ShardName && move.Id != OwnMove?.Id) ?? [];
 
     /// <summary>Whether the slot belongs to this node's shard.</summary>

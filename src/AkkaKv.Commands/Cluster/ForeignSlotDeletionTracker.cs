@@ -2,11 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>
-/// Tracks the foreign slots whose owner provably has the keys, so that the local copies may be deleted. Proof comes only from a move that this node saw both in
-/// progress and finished, or from the source of an import. A map that merely names another owner proves nothing: the keys may come from a backup, and the map
-/// from sentinels that lost their state.
-/// </summary>
+/// <summary>Tracks the hash slots of other shards whose owner provably has the keys, so that this node may delete its copies. The only proof is a slot move that this node saw both in progress and finished, or the word of an import's source. A slot map that merely names another owner proves nothing: the keys may come from a backup, and the map from sentinels that lost their state.</summary>
 internal sealed class ForeignSlotDeletionTracker
 {
     private readonly SlotKeyOrigin[] _origins = new SlotKeyOrigin[KeySlot.Count];
@@ -29,13 +25,11 @@ internal sealed class ForeignSlotDeletionTracker
     /// <summary>Whether the keys of a slot may exist nowhere else.</summary>
     public bool MayBeOnlyCopy(int slot) => _origins[slot] == SlotKeyOrigin.Unknown;
 
-    /// <summary>
-    /// Updates, for a new slot map, which slots' keys may be deleted. A map whose version is not newer invalidates all evidence gathered so far.
-    /// </summary>
+    /// <summary>Updates which hash slots' keys may be deleted, when a new slot map arrives. If the map's version is not newer than the last one, all earlier proof that other shards have those keys is discarded.</summary>
     /// <param name="shard">The name of this node's shard.</param>
-    /// <param name="before">The last map that this process knew; null: none.</param>
+    /// <param name="before">The last slot map that this process knew; null if it knew none.</param>
     /// <param name="after">The new slot map.</param>
-    /// <param name="isEmpty">Whether this node has no key of a slot.</param>
+    /// <param name="isEmpty">Tells whether this node has no keys in a given hash slot.</param>
     public void Learn(string shard, SlotMap? before, SlotMap after, Func<int, bool> isEmpty)
     {
         if (after.Version <= before?.Version)

@@ -4,11 +4,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>
-/// Keys of slots that this shard does not own: keys of an import, leftovers of a move, and stray keys, which came with a file or are of unknown origin. No
-/// client sees them, and they neither expire nor are evicted. A master removes those that <see cref="ForeignSlotDeletionTracker"/> allows, a few at a time, and
-/// warns of stray keys.
-/// </summary>
+/// <summary>Manages the keys in hash slots that this shard does not own. They are being imported, were left by a slot move, or are stray (loaded from a file, or of unknown origin). Clients cannot see them, and they neither expire nor are evicted. A master gradually removes those that <see cref="ForeignSlotDeletionTracker"/> allows, and warns of stray keys.</summary>
 internal sealed class ForeignSlotKeys(CommandEngine engine)
 {
     private const int KeysPerRound = 128;
@@ -52,9 +48,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
         RequestRecheck();
     }
 
-    /// <summary>
-    /// Called on a replica when the master has changed a key. If the key exists, its slot may be returning by a move that this node has not seen yet.
-    /// </summary>
+    /// <summary>Called on a replica when the master has changed a key. If the key exists, its hash slot may be moving back to this shard in a slot move that this node has not learned of yet.</summary>
     public void ChangedByMaster(Database database, ReadOnlySpan<byte> key)
     {
         int slot = KeySlot.Of(key);

@@ -22,6 +22,6 @@ internal sealed class SlotImport(SlotMove move, ClientSession session)
     /// <summary>Whether another client has removed keys that were already imported.</summary>
     public bool IsBroken { get; set; }
 
-    /// <summary>The error that answers every further command of the source; null while the import can succeed.</summary>
+    /// <summary>The error with which every further command from the slot move's source master is answered; null while the import can still succeed.</summary>
     public string? Failure { get; set; }
 }

@@ -23,14 +23,13 @@ internal sealed class SlotImportCoordinator(CommandEngine engine)
             return "TRYAGAIN This node has not heard yet that slots come to it";
         }
 
-        // The source master may have abandoned this connection and delivered the keys on another one, which this node forgets when its role changes. Restarting
-        // the import would remove those keys.
+        // The source master may have abandoned this connection and delivered the keys on another connection, and this node forgets that import when its role changes. Restarting the import would remove those keys.
         if (session.Id <= _lastIdOfFormerRole)
         {
             return "ERR This node has changed its role since the connection was made";
         }
 
-        // Sources of earlier releases start over after an error, and each attempt would fill the memory again.
+        // A source master of an earlier release restarts the slot move after an error, and each attempt would fill this node's memory again.
         if (_tooLarge is { } failed && failed.Import.Move == move && failed.MaxMemory == engine.Settings.MaxMemory)
         {
             return failed.Import.Failure;

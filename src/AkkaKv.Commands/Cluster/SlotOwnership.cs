@@ -35,7 +35,7 @@ public sealed class SlotOwnership
     /// <summary>Requests held until the node can redirect them.</summary>
     internal RedirectionDelay Redirections { get; }
 
-    /// <summary>Picks slots holding this fraction of the shard's keys. Each slot also counts as one key, which matters when there are few keys.</summary>
+    /// <summary>Picks hash slots that together hold the given fraction of the shard's keys. Each slot is weighted as its key count plus one, which matters when there are few keys.</summary>
     public IReadOnlyList<SlotRange> Choose(double fraction)
     {
         List<int> owned = GetMovable();
@@ -207,7 +207,7 @@ public sealed class SlotOwnership
             return;
         }
 
-        // The move's source starts over with the next master, and this node gets the imported keys as a replica.
+        // The slot move's source restarts the move with this shard's next master, and this node then receives the imported keys by replication.
         Imports.End();
         foreach (int slot in map.Moves.Where(move => move.To == cluster.ShardName).SelectMany(ForeignSlotDeletionTracker.SlotsOf))
         {

@@ -12,7 +12,7 @@ internal sealed class AwaitedKey(int databaseIndex, byte[] key)
 
     public LinkedList<ClientSession> Queue { get; } = [];
 
-    /// <summary>Whether the key is in the ready queue.</summary>
+    /// <summary>Whether the key is in the queue of keys whose blocked clients can now be served.</summary>
     public bool IsReady { get; set; }
 }
 

@@ -221,10 +221,7 @@ internal sealed class CommandPreconditions
     private static bool IsAdministration(CommandRow row) =>
         row.Has(CommandFlags.Admin) && !row.Has(CommandFlags.Write) && row.Name is not ("replconf" or "syncslots" or "setslot");
 
-    /// <summary>
-    /// Whether a routed command must run on a master; only connection-level commands need not. Until the router learns of a role change, a replica would serve
-    /// stale reads and publish to no subscribers.
-    /// </summary>
+    /// <summary>Whether a command sent through a router must run on a master, as all but connection-level commands must. Otherwise, until the router learns of a role change, a replica would serve stale reads and publish to no subscribers.</summary>
     private bool IsForMaster(CommandRow row) =>
         row == _engine.ExecRow || row.Name is "wait" or "waitaof"
             || ((row.AllCategories & (AclCategories.Connection | AclCategories.Transaction)) == 0 && !row.Has(CommandFlags.SubscribedContext));
@@ -260,7 +257,7 @@ internal sealed class CommandPreconditions
             || (_engine.Shard.ReadsWait && (FlagsWithTransaction(session, row, request) & AboutData) != 0);
     }
 
-    /// <summary>Whether the command may change a key whose value is on the way to another server.</summary>
+    /// <summary>Whether the command may change a key that MIGRATE is sending to another server.</summary>
     public bool IsHeldBackByMigration(ClientSession session, CommandRow row, in Arguments request) =>
         session.Kind == SessionKind.Normal && MayChange(session, row, request) && _engine.MigratingKeys.HoldsBack(session, row, request);
 

@@ -43,10 +43,7 @@ internal static class HandlerFailureGuard
         }
     }
 
-    /// <summary>
-    /// Whether a command that ran out of memory may already have changed data. With its minimum number of arguments it adds one element, atomically; with more
-    /// it may have stored some of them. On a replica, any failed command from the master counts.
-    /// </summary>
+    /// <summary>Whether a write command that ran out of memory may already have changed data. With its minimum number of arguments it adds one element atomically, but with more it may have stored some elements. On a replica, the answer is true for every failed write from the master.</summary>
     private static bool MayHaveChanged(CommandEngine engine, CommandContext context, CommandRow row, long usedBefore) =>
         row.Has(CommandFlags.Write)
         && (context.Changes > 0

@@ -5,17 +5,14 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// Turns executed writes into the replication stream: verbatim where possible, replaced where a handler says so, with SELECT where the database
-/// changes, and inside MULTI/EXEC where one request propagates several commands, so that a replica never shows half of it.
-/// </summary>
+/// <summary>Turns executed writes into the replication stream. A command is written verbatim unless its handler supplies a replacement, and SELECT is added when the database changes. If one request propagates several commands, they are wrapped in MULTI/EXEC, so that a replica never shows half of them.</summary>
 /// <remarks>Corresponds to Redis 7.0's propagatePendingCommands. A plain SET is propagated without any extra copy or allocation.</remarks>
 public sealed class Propagation
 {
     /// <summary>Arguments of at least this length are appended to the stream directly, without an intermediate copy.</summary>
     private const int PieceMin = 4 * 1024;
 
-    /// <summary>The capacity for reformatted numbers that is kept between commands.</summary>
+    /// <summary>The buffer capacity that is kept between commands for numeric arguments that are rewritten in decimal before they are propagated.</summary>
     private const int RespelledKeptMax = 64;
 
     private readonly IReplicationStream _stream;
@@ -27,7 +24,7 @@ public sealed class Propagation
     private readonly OutputBuffer _scratch = new();
     private int _pendingCount;
 
-    // In Mode.Respelled: the numbers to reformat, by argument position.
+    // The numeric arguments to rewrite in decimal before the command is propagated, by argument position. Used only in Mode.Respelled.
     private readonly Dictionary<int, double> _respelled = [];
 
     // The length of the pending output when the running command began.
@@ -291,7 +288,7 @@ public sealed class Propagation
         return Ascii.EqualsIgnoreCase(name, request[0]) ? default : name;
     }
 
-    /// <summary>Writes a request as it came, or under another name if one is given.</summary>
+    /// <summary>Writes a request to the replication stream unchanged, or with another command name if one is given.</summary>
     private static void Write(OutputBuffer target, in Arguments request, ReadOnlySpan<byte> otherName)
     {
         if (otherName.IsEmpty)

@@ -15,7 +15,7 @@ internal sealed class RandomSequence(ulong seed)
         return random;
     }
 
-    /// <summary>The value that the given future call of <see cref="Next"/> will return; 1 is the next call.</summary>
+    /// <summary>Predicts the value that a future call of <see cref="Next"/> will return. The argument counts calls ahead: 1 means the next call.</summary>
     public ulong Peek(int number)
     {
         ulong mixed = _state + ((ulong)number * Step);

@@ -34,10 +34,7 @@ internal sealed class ShardSettings(CommandEngine engine)
         ? $"ERR '{parameter}' is a per-node setting and cannot be set through a router; set it on the node itself (the current master is {by.LocalAddress})"
         : null;
 
-    /// <summary>
-    /// Checks whether a user name in another node's ACL DELUSER is really the password fingerprint for that node's next request, and stores it if so; see
-    /// <see cref="ConfiguredPasswords"/>.
-    /// </summary>
+    /// <summary>Nodes send a fingerprint of their configured password, disguised as the user name of an ACL DELUSER, before they forward a password change. This method detects such a name and stores the fingerprint; see <see cref="ConfiguredPasswords"/>.</summary>
     public void ReadLabel(ClientSession by, ReadOnlySpan<byte> name)
     {
         if (IsNode(by))
@@ -75,10 +72,7 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>
-    /// Turns import-mode off before a shard gets its first slots. Restores and copies do not wait for a shard without slots, so the shard may have missed the
-    /// end of import-mode, and a restarted source master would not send that change. A source master that is in import-mode turns it on again.
-    /// </summary>
+    /// <summary>Turns import-mode off before a shard gets its first hash slots. Restores and copies do not wait for a shard without slots, so it may have missed the end of import-mode, and the slot move's source would not resend that change after a restart. If the source is itself in import-mode, it turns the mode on again.</summary>
     public void ResetImportMode(ClientSession source)
     {
         if (engine.Settings.ImportMode && Sets(Setting.ImportMode))
@@ -140,7 +134,7 @@ internal sealed class ShardSettings(CommandEngine engine)
     }
 
     /// <summary>All shard-wide settings, as requests that apply them on another node.</summary>
-    /// <param name="forOtherShard">Whether the receiver belongs to another shard, which has its own quorum-nodes.</param>
+    /// <param name="forOtherShard">Whether the receiving node belongs to another shard, which has its own value of the <c>quorum-nodes</c> setting.</param>
     public IEnumerable<byte[][]> GetRequests(bool forOtherShard = false)
     {
         foreach ((string name, string value) in _parameters.Where(parameter => !forOtherShard || parameter.Key != "quorum-nodes"))
@@ -166,9 +160,7 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>
-    /// Filters another node's <see cref="GetRequests"/> down to the parameters and users not set here, with the password fingerprints that precede them.
-    /// </summary>
+    /// <summary>Filters the settings requests from another node's <see cref="GetRequests"/>. It keeps those for parameters and users that are not yet set on this node, together with the password fingerprints that precede them.</summary>
     public List<byte[][]> FindMissing(IReadOnlyList<byte[][]> requests) =>
         [.. requests.Where((request, at) => Lacks(ConfiguredPasswords.IsLabel(request) ? requests.ElementAtOrDefault(at + 1) ?? [] : request))];
 
@@ -176,7 +168,7 @@ internal sealed class ShardSettings(CommandEngine engine)
         ? !_parameters.ContainsKey(Encoding.UTF8.GetString(name))
         : !_users.Contains(AclText.Of(name)) && !_removedUsers.Contains(AclText.Of(name)));
 
-    /// <summary>Whether a change applies to the whole shard: it comes through a router, or from the source of this shard's first slots.</summary>
+    /// <summary>Whether a settings change applies to the whole shard. It does if it comes through a router, or from the master that is moving this shard's first hash slots to it.</summary>
     private static bool MeansShard(ClientSession by) => by.IsRouted || by.Import is not null;
 
     private static bool IsNode(ClientSession by) => by.Import is not null || by.Kind == SessionKind.Master;

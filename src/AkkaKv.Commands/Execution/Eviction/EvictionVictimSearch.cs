@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Execution.Eviction;
 /// </summary>
 internal sealed class EvictionVictimSearch(CommandEngine engine)
 {
-    /// <summary>After this many keys of other shards in a row, a database counts as having no key to evict.</summary>
+    /// <summary>The search gives up on a database after it has drawn this many keys in a row that belong to other shards' slots, and so may not be evicted.</summary>
     private const int DrawsMax = 256;
 
     private readonly EvictionPool _pool = new();
@@ -118,7 +118,7 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
         return _single;
     }
 
-    /// <summary>Moves keys of other shards away from the front of the expiry order, a bounded number at a time.</summary>
+    /// <summary>Moves keys in other shards' slots, which may not be evicted, away from the front of the index of keys by expiry time. It moves a limited number per call.</summary>
     private void DeferForeignKeys(Database database)
     {
         for (int i = 0; i < DrawsMax && database.NextExpiringEntry is { Exists: true } entry && !engine.Owns(entry.Key); i++)

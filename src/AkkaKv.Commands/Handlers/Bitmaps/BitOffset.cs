@@ -13,7 +13,7 @@ public static class BitOffset
     /// so that no memory is allocated for a value too large to send.
     /// </summary>
     /// <param name="text">The bit offset argument as the client sent it.</param>
-    /// <param name="fieldBits">The width that "#n" multiplies; 0 where "#n" is not allowed.</param>
+    /// <param name="fieldBits">The bit field's width, by which an offset of the form "#n" is multiplied; 0 if the command does not allow that form.</param>
     /// <param name="sizeLimit">The maximum value length in bytes.</param>
     /// <param name="offset">The parsed offset in bits.</param>
     public static bool TryParse(ReadOnlySpan<byte> text, int fieldBits, long sizeLimit, out long offset)

@@ -94,7 +94,7 @@ internal static class BitRangeCommands
         long start = 0;
         long end = -1;
 
-        // Only Valkey takes a start without an end. If that start is no integer, the error is Redis's.
+        // Only Valkey accepts a range with a start but no end. If such a start is not an integer, reply with the error that Redis gives.
         if (count > 5 || (count == 3 && !DecimalNumber.TryParse(context.Args[2], out start)))
         {
             context.Reply.Error(ErrorText.Syntax);

@@ -31,10 +31,7 @@ public enum BitwiseOperation
     One,
 }
 
-/// <summary>
-/// BITOP's arithmetic: a result is the first source, with one source after another folded into it. A source shorter than the result
-/// counts as filled up with zero bytes.
-/// </summary>
+/// <summary>Computes BITOP's bitwise operations. The result starts as the first source, and each further source is combined into it. A source shorter than the result is treated as padded with zero bytes.</summary>
 public static class BitwiseKernel
 {
     /// <summary>Folds <paramref name="source"/> (not longer than the result) into <paramref name="result"/>.</summary>

@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Bitmaps;
 /// <summary>SETBIT and GETBIT.</summary>
 internal static class SingleBitCommands
 {
-    /// <summary>SETBIT key offset 0|1: the old bit.</summary>
+    /// <summary>SETBIT key offset 0|1: sets a bit and replies with its previous value.</summary>
     public static void Set(CommandContext context)
     {
         if (!context.TryParseBitOffset(2, fieldBits: 0, out long offset))
@@ -41,7 +41,7 @@ internal static class SingleBitCommands
         context.Reply.Integer(old);
     }
 
-    /// <summary>GETBIT key offset: 0 past the end of the value.</summary>
+    /// <summary>GETBIT key offset: replies with the bit at the offset, or 0 if the offset is past the end of the value.</summary>
     public static void Get(CommandContext context)
     {
         if (context.TryParseBitOffset(2, fieldBits: 0, out long offset) && context.TryReadString(context.Args[1], out Entry entry))

@@ -86,7 +86,7 @@ internal static class BloomAddCommands
         return request.MustExist ? ProbabilisticFilterHelpers.Refuse(context, ProbabilisticFilterHelpers.NotFound) : request.TryCreate(context, out filter);
     }
 
-    /// <summary>Adds an item and writes its reply. Adds a layer if one is needed and allowed.</summary>
+    /// <summary>Adds an item to a Bloom filter and writes the reply. If the filter is full and may scale, it first adds a sub-filter.</summary>
     private static FilterInsertResult AddItem(CommandContext context, BloomEditor filter, ReadOnlySpan<byte> item)
     {
         FilterInsertResult outcome = filter.Add(item);

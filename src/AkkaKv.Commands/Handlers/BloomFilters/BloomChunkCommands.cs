@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.BloomFilters;
 
-/// <summary>BF.SCANDUMP and BF.LOADCHUNK: a filter as its header and then its bits in chunks.</summary>
+/// <summary>Implements BF.SCANDUMP and BF.LOADCHUNK, which export and import a Bloom filter in pieces: first its header, then chunks of its bits.</summary>
 internal static class BloomChunkCommands
 {
     private const int HeaderOnStackMax = 4096;

@@ -346,7 +346,7 @@ internal static class ClusterCommands
         return false;
     }
 
-    /// <summary>Looks at all keys of a database for those of one slot.</summary>
+    /// <summary>Scans all keys of a database and collects those that belong to one hash slot.</summary>
     private struct SlotKeyCollector
     {
         public int Slot;

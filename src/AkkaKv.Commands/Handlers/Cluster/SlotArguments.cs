@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>Reads slots from a request. Where a method returns false or null, the error is written.</summary>
+/// <summary>Parses hash slot numbers from a request's arguments. A method that returns false or null has already written the error reply.</summary>
 internal static class SlotArguments
 {
     public static bool TryRead(CommandContext context, int index, out int slot)

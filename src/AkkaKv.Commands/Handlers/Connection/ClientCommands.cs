@@ -51,8 +51,7 @@ internal static class ClientCommands
 
         var text = new StringBuilder();
 
-        // For a blocked client, a router shows the CLIENT LIST line from the shard where the client is blocked, instead of the line from the shard that usually
-        // lists it.
+        // A router's client has a connection to several shards. While the client is blocked, the router's CLIENT LIST shows its line from the shard where it is blocked, instead of from the shard that usually lists it.
         foreach (ClientSession session in sessions.Where(
             session => RouterReconnectHistory.IsClientTo(context.Session, session) || session is { Router.Role: RouterLinkRole.Extra, Blocked: not null }))
         {

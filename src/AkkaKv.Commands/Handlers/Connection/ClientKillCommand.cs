@@ -45,8 +45,7 @@ internal static class ClientKillCommand
         int closed = 0;
         foreach (ClientSession session in context.Engine.Sessions.All)
         {
-            // A router's client is normally matched only on the shard that lists it in CLIENT LIST, but that shard does not know that the client is blocked on
-            // this one.
+            // CLIENT KILL normally matches a router's client only on the one shard that shows the client in CLIENT LIST. But that shard does not know that the client is blocked on this node's shard.
             bool counts = RouterReconnectHistory.IsClientTo(context.Session, session) || (wantsBlocked && session.Router is { Role: RouterLinkRole.Extra });
             if (session.IsClosing || !counts || !chosen(session))
             {

@@ -195,7 +195,7 @@ internal static class TrackingCommands
             return false;
         }
 
-        // At a new master, a router may restore this client before the client that it redirects to.
+        // After a failover, a router may restore this client's tracking on the new master before it has restored the client named in REDIRECT.
         if (context.Engine.Sessions.Find(id) is null && context.Session.Router is not { IsReplaying: true })
         {
             context.Reply.Error("ERR The client ID you want redirect to does not exist"u8);

@@ -13,10 +13,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
-/// <summary>
-/// The forms of CLIENT ROUTED by which a router that knows the cluster's secret keeps its clients' state at this node. None needs the rights of the
-/// connection's user.
-/// </summary>
+/// <summary>The CLIENT ROUTED subcommands with which a router that knows the cluster's secret maintains its clients' state on this node. They need no ACL permissions of the connection's user.</summary>
 internal static class TrustedRouterCommands
 {
     private const int FirstArgument = 3;
