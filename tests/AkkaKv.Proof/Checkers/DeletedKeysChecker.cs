@@ -25,7 +25,7 @@ public static class DeletedKeysChecker
                 continue;
             }
 
-            // A write whose fate was unknown may be done after the deletion; then the key is rightly there.
+            // A write whose outcome is unknown may be executed after the deletion, in which case the key may legitimately exist.
             if (key.Any(operation => operation is { Kind: OperationKind.Write, Outcome: OperationOutcome.Unknown }))
             {
                 continue;

@@ -20,7 +20,7 @@ internal sealed class CurrentFuzzInputFile : IDisposable
         _view = _file.CreateViewAccessor();
     }
 
-    /// <summary>Notes the input that is run next.</summary>
+    /// <summary>Records the fuzz input that is about to run.</summary>
     public void Announce(byte[] input)
     {
         int length = Math.Min(input.Length, Capacity - HeaderBytes);
@@ -29,7 +29,7 @@ internal sealed class CurrentFuzzInputFile : IDisposable
         _view.Write(0, ++_number);
     }
 
-    /// <summary>Reads what another process has noted: how many inputs there were, and the last one.</summary>
+    /// <summary>Reads what a fuzzing process recorded: the number of inputs that it ran, and the last input.</summary>
     public static (long Number, byte[] Input) Read(string path)
     {
         if (!File.Exists(path))

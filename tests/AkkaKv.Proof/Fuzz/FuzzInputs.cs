@@ -1,8 +1,6 @@
 namespace AkkaKv.Proof.Fuzz;
 
-/// <summary>
-/// The inputs of one target from one seed, without end: the corpus first, then mutations of it, of generated inputs and of earlier mutations.
-/// </summary>
+/// <summary>An endless, seeded sequence of inputs for one fuzz target. It yields the corpus first, and then mutations of corpus inputs, generated inputs and earlier mutations.</summary>
 internal sealed class FuzzInputs(IFuzzTarget target, int seed)
 {
     private const int PoolMax = 512;
@@ -51,7 +49,7 @@ internal sealed class FuzzInputs(IFuzzTarget target, int seed)
         return input;
     }
 
-    /// <summary>Half of the time picks a recent input, because those have been mutated least.</summary>
+    /// <summary>Picks a recent fuzz input half of the time, because recent inputs have been mutated least.</summary>
     private byte[] PickKept()
     {
         var from = _random.Next(2) == 0 ? 0 : Math.Max(0, _kept.Count - 32);

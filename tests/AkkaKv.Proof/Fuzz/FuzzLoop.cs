@@ -10,7 +10,7 @@ internal sealed record FuzzFinding(byte[] Input, string What);
 /// <summary>Runs inputs through a target in this process. The supervising process detects hangs and crashes.</summary>
 internal static class FuzzLoop
 {
-    /// <summary>One input may not make the code allocate more than this, in bytes: all inputs are small.</summary>
+    /// <summary>The most bytes that the code under test may allocate for one fuzz input. All inputs are small, so more indicates a defect.</summary>
     public const long AllocatedMax = 512L * 1024 * 1024;
 
     private const int ShrinkTriesMax = 2_000;

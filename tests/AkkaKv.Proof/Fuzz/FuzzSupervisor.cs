@@ -9,7 +9,7 @@ namespace AkkaKv.Proof.Fuzz;
 /// </summary>
 internal static class FuzzSupervisor
 {
-    /// <summary>The exit code of a target's process that has written a finding itself.</summary>
+    /// <summary>The exit code with which a fuzzing child process reports that it found a failure and saved the input itself.</summary>
     public const int ExitWithFinding = 3;
 
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(500);

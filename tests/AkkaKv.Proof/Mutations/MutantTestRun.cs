@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace AkkaKv.Proof.Mutations;
 
-/// <summary>Runs the tests that are listed for each mutant. One that they do not find is a hole in the checks.</summary>
+/// <summary>Runs the tests listed for each mutant (a deliberate bug). A mutant that its tests do not detect reveals a gap in the tests.</summary>
 /// <param name="output">Receives the result table, one row at a time.</param>
 internal sealed partial class MutantTestRun(TextWriter output)
 {

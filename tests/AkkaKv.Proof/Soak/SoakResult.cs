@@ -4,7 +4,7 @@ using AkkaKv.Proof.Soak.Reporting;
 
 namespace AkkaKv.Proof.Soak;
 
-/// <summary>Everything that a report tells of one run.</summary>
+/// <summary>The results of one soak run, from which its report is written.</summary>
 internal sealed record SoakResult(
     TimeSpan Length,
     IReadOnlyList<Operation> Operations,

@@ -7,7 +7,7 @@ using AkkaKv.Proof.Soak.Workloads;
 
 namespace AkkaKv.Proof.Soak;
 
-/// <summary>One soak from the first start of a process to the verdict.</summary>
+/// <summary>One run of the soak test, from starting the processes to deciding whether it passed.</summary>
 internal static class SoakRun
 {
     private const int GapsShown = 10;
@@ -92,7 +92,7 @@ internal static class SoakRun
 
     private static async Task LoadAsync(TopologyWatch watch, WorkloadClient[] clients, CancellationToken stop)
     {
-        // A history can only begin once the topology has first been stable.
+        // Client operations can be recorded only after the cluster has been stable once.
         while (watch.CalmAtUs < 0 && !stop.IsCancellationRequested)
         {
             await Task.Delay(50, CancellationToken.None);
@@ -108,7 +108,7 @@ internal static class SoakRun
     private static async Task<HistoryCheckResult?> ExamineAsync(
         SoakTestCluster topology, TopologyWatch watch, History history, bool isAsynchronous, List<Violation> violations)
     {
-        // After two stable samples since the last write, every node has all data.
+        // Once two polls after the last write have found all replicas caught up, every node has all data.
         for (int i = 0; i < 2; i++)
         {
             long before = history.Clock.NowUs;
@@ -129,7 +129,7 @@ internal static class SoakRun
         }
 
         violations.AddRange(FinalState.Differences(states, watch.Master.Name));
-        // With a quorum, a failover excuses no lost write.
+        // With quorum replication, no acknowledged write may be lost, even during a failover.
         var examination = HistoryCheckResult.Of(history.Operations(), states[watch.Master.Name], isAsynchronous ? watch.Disturbances() : []);
         violations.AddRange(examination.Violations);
         return examination;

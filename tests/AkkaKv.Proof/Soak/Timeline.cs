@@ -1,6 +1,6 @@
 namespace AkkaKv.Proof.Soak;
 
-/// <summary>What happened when: faults, events of sentinels, what the watchers saw.</summary>
+/// <summary>A chronological log of a soak run: injected faults, sentinel events, and what the test's monitors observed.</summary>
 internal sealed class Timeline(RunClock clock, TextWriter? echo)
 {
     private readonly Lock _gate = new();

@@ -104,10 +104,10 @@ public sealed class CutOffMasterTests
         }
     }
 
-    /// <summary>A write that was acknowledged, and between which two moments it was executed.</summary>
+    /// <summary>An acknowledged write, with the earliest and latest time at which it can have been executed.</summary>
     private sealed record AcknowledgedWrite(string Value, long SentAt, long AnsweredAt);
 
-    /// <summary>Appends one number after the other to a list, by way of one port.</summary>
+    /// <summary>A client that appends consecutive numbers to a list through one server port.</summary>
     private sealed class ListAppender(int port, string list)
     {
         private const int PaceMs = 5;

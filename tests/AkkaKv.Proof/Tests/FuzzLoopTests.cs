@@ -3,7 +3,7 @@ using AkkaKv.Proof.Fuzz;
 
 namespace AkkaKv.Proof.Tests;
 
-/// <summary>Planted defects: the fuzzer finds them, and makes the inputs small.</summary>
+/// <summary>Tests that the fuzzer finds deliberately planted defects and shrinks the failing inputs.</summary>
 public sealed class FuzzLoopTests
 {
     [Fact]

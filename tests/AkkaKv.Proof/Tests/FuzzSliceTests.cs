@@ -2,7 +2,7 @@ using AkkaKv.Proof.Fuzz;
 
 namespace AkkaKv.Proof.Tests;
 
-/// <summary>The part of fuzzing that runs with the tests: the corpus, and the same inputs every time.</summary>
+/// <summary>A short, deterministic fuzzing run for the regular test suite. It runs the corpus and a fixed sequence of inputs.</summary>
 public sealed class FuzzSliceTests
 {
     private const int Seed = 20261121;

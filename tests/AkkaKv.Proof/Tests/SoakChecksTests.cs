@@ -3,7 +3,7 @@ using AkkaKv.Proof.Soak.Watching;
 
 namespace AkkaKv.Proof.Tests;
 
-/// <summary>The soak's checks other than those of histories: each must detect its fault.</summary>
+/// <summary>Tests that each soak test check detects the problem it looks for. The checks of operation histories are tested elsewhere.</summary>
 public sealed class SoakChecksTests
 {
     private static readonly FinalState State = new(

@@ -88,7 +88,7 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
         AwaitEnd(found);
     }
 
-    /// <summary>Begins to stop the actors of a process that is over, so that they free their native memory.</summary>
+    /// <summary>Starts stopping the actors of a simulated process that has ended, so that they free their native memory.</summary>
     public void Abandon()
     {
         _running.ForEach(running => running.System.Guardian.Stop());

@@ -100,7 +100,7 @@ internal sealed class SimulatedMember : IMembership
     /// <summary>Makes the member's actor system terminate itself.</summary>
     public void End() => Life.Deliver(_end);
 
-    /// <summary>The actor system has ended in order, so the others need not wait before they remove it.</summary>
+    /// <summary>Records that the member's actor system shut down gracefully, so the other members can remove it without waiting.</summary>
     public void OnEnded() => _hasLeft = true;
 
     private void Publish(ClusterMember change)

@@ -32,7 +32,7 @@ public abstract class BackupTest(ITestOutputHelper output) : ScriptedTest(output
 
     private protected static ServerConnectionOptions AccessTo(Host host) => ToolHost.AccessTo(host);
 
-    /// <summary>Runs a job to its end in a new process. Returns what it returns, or throws what it throws.</summary>
+    /// <summary>Runs a backup tool's job to completion in a new simulated process. Returns the job's result, or rethrows its exception.</summary>
     private protected T Run<T>(Func<JobEventLoop, CancellationToken, Task<T>> job) => AwaitEnd(Tool.Start(job));
 
     private protected void Run(Func<JobEventLoop, CancellationToken, Task> job) => AwaitEnd(Tool.Start(job));

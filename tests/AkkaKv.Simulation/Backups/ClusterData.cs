@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Backups;
 
-/// <summary>Reads all keys of a cluster at rest, in a form that does not depend on its shards.</summary>
+/// <summary>Reads all keys of an idle cluster, in a form that does not depend on how they are sharded.</summary>
 internal static class ClusterData
 {
     private const long ReplyMaxMs = 10_000;

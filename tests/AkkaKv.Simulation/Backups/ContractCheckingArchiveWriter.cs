@@ -4,7 +4,7 @@ using AkkaKv.Backup.Archives;
 
 namespace AkkaKv.Simulation.Backups;
 
-/// <summary>An archive in memory that fails the recorder when it breaks the contract of <see cref="IArchiveWriter"/>.</summary>
+/// <summary>An in-memory backup archive that fails the test if the backup recorder breaks the contract of <see cref="IArchiveWriter"/>.</summary>
 internal sealed class ContractCheckingArchiveWriter : IArchiveWriter
 {
     public JobEventLoop? Loop { get; set; }

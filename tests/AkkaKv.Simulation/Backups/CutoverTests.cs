@@ -145,7 +145,7 @@ public sealed class CutoverTests(ITestOutputHelper output) : CopyTest(output)
         Assert.False(IsPaused);
     }
 
-    /// <summary>Waits until the source's snapshot is read, while the target delays its own.</summary>
+    /// <summary>Waits until the copy's final comparison is reading the source's snapshot, while the target cluster delays sending its own snapshot.</summary>
     private void AwaitSlowComparison(ToolProcess copy)
     {
         Assert.Equal("OK", Ask(To, "CONFIG", "SET", "repl-diskless-sync-delay", "3"));

@@ -16,7 +16,7 @@ public sealed class EmptyShardTests(ITestOutputHelper output) : BackupTest(outpu
         Assert.Equal("OK", Ask(Router, "CONFIG", "SET", "import-mode", "yes"));
         Move(empty, source);
 
-        // A value that is set directly at a node is not replicated, which gives the same state as a restart.
+        // A setting that is changed directly at a node is not replicated, which leaves the node in the same state as a restart would.
         Assert.Equal("OK", Ask(mode == "no" ? source : Router, "CONFIG", "SET", "import-mode", mode));
         Move(source, empty);
 

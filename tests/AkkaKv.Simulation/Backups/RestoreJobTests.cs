@@ -177,7 +177,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
             Assert.Contains("unfinished restore", Assert.Throws<BackupException>(() => Restore(World, other)).Message);
         }
 
-        // A backup of a server that has a restore's marker key must not carry that key into its own target.
+        // A restore writes a marker key into its target. A backup of such a server must not carry the marker key along when it is restored elsewhere.
         Assert.Equal(Call(Node(1), "DBSIZE").Integer - 1, RestoreFiles(new() { Replaces = true, IsDryRun = true }, Save("/marked.rdb")).BaseKeys);
         Assert.Equal(2, Restore(World, MatchingUsers with { Replaces = false }).Keys);
         Assert.Equal(["old", "new"], Call(Node(1), "MGET", "user:1", "other").Items.Select(value => value.Text));

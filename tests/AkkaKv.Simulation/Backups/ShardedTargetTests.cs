@@ -106,7 +106,7 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
             World.Run(random.Between(0, 100));
         }
 
-        // Without a quorum, a fault around the finish may lose acknowledged writes.
+        // Without a quorum, a fault near the end of the restore may lose acknowledged writes.
         if (!hasQuorum)
         {
             isCalm = true;
@@ -139,7 +139,7 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
         Replay(target, history, 0);
     }
 
-    /// <summary>Moving the first half of a range also moves the shard's marker key.</summary>
+    /// <summary>Moves a range of hash slots to another shard. Moving the first half of a range also moves the marker key that the restore has written into the shard.</summary>
     private void MoveRange(SimulationRandom random)
     {
         if (World.Monitoring.Masters.ToArray() is not { Length: > 0 } masters)

@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-/// <summary>Drives a <see cref="ClusterTarget"/> for the first cluster call by call, so that faults can come in between.</summary>
+/// <summary>The base class for tests that call a <see cref="ClusterTarget"/>, which writes restored data into a cluster, one step at a time. Faults can then be injected between the calls.</summary>
 public abstract class TargetTest(ITestOutputHelper output) : BackupTest(output)
 {
     private protected static CancellationToken Never => CancellationToken.None;
@@ -31,7 +31,7 @@ public abstract class TargetTest(ITestOutputHelper output) : BackupTest(output)
 
     private protected TargetState Inspect(ClusterTarget target) => Do(() => target.InspectAsync(Never));
 
-    /// <summary>Writes commands to database 0, and returns the lost slots.</summary>
+    /// <summary>Writes commands to database 0 of the restore target, and returns the hash slots whose data the target reports as lost.</summary>
     private protected SlotSet Commit(ClusterTarget target, params string[] lines)
     {
         foreach (var line in lines)

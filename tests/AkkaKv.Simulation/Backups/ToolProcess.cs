@@ -8,7 +8,7 @@ using AkkaKv.Simulation.Machines;
 
 namespace AkkaKv.Simulation.Backups;
 
-/// <summary>One run of a tool: the product's <see cref="JobEventLoop"/> on a simulated machine.</summary>
+/// <summary>One simulated process of a backup tool. It runs the product's <see cref="JobEventLoop"/> on a simulated machine.</summary>
 internal abstract class ToolProcess : ILog
 {
     private readonly ToolHost _host;
@@ -52,7 +52,7 @@ internal abstract class ToolProcess : ILog
 
     public bool WasSignalled { get; private set; }
 
-    /// <summary>This process's ends of its open connections.</summary>
+    /// <summary>The sockets that the backup tool's process has open.</summary>
     public List<SimulatedTcpEndpoint> Connections => [.. _host.World.Sites.SelectMany(site => site.Fabric.OpenEnds).Where(end => end.Host == Address)];
 
     protected CancellationTokenSource Stopping { get; } = new();

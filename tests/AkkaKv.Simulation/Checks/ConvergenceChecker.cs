@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>When faults end, each shard has one master that serves, and replicas that follow it and end up with its data.</summary>
+/// <summary>Checks that after the faults end, each shard has one serving master, and its replicas follow it and end up with the same data.</summary>
 internal sealed class ConvergenceChecker(ClusterSimulation world)
 {
     private const long StableMs = 1_500;

@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>When a master dies and nothing else is wrong, it is replaced soon.</summary>
+/// <summary>Checks that a dead master is replaced promptly when there is no other fault.</summary>
 internal static class FailoverTimeCheck
 {
     /// <summary>The time allowed to replace a dead master: the manual's 5 s, and the time until the monitoring notices.</summary>

@@ -13,10 +13,7 @@ namespace AkkaKv.Simulation.Checks;
 /// Checks that a quorum member reports its state truthfully. If it reports no loss, it has every write that it confirmed, undamaged. It distrusts its files
 /// only if a fault has hit them.
 /// </summary>
-/// <remarks>
-/// A false report loses writes or stops a shard only when other nodes fail at the same time, which is rare. So the reports themselves are checked, in logs and
-/// on the wire.
-/// </remarks>
+/// <remarks>A false state report causes lost writes or a stopped shard only if other nodes fail at the same time, which is rare. This checker therefore inspects the reports themselves, in logs and in network traffic.</remarks>
 internal sealed partial class MemberStateChecker
 {
     /// <summary>A bound on the length of the inspected messages, above that of a replica's handshake.</summary>
@@ -94,7 +91,7 @@ internal sealed partial class MemberStateChecker
     {
         if (end.Port == Topology.DataPort)
         {
-            // A new master's snapshot may end before what a replica confirmed to the former one.
+            // A new master's snapshot may end at a lower offset than the one that a replica acknowledged to the previous master.
             if (bytes.TrimStart((byte)'\n').StartsWith("+FULLRESYNC"u8) && _byAddress.TryGetValue(end.Peer.Host, out var replica))
             {
                 replica.Confirmed = 0;

@@ -35,7 +35,7 @@ internal sealed class NodeShutdownRecord
     /// <summary>When the node was last seen waiting to stop.</summary>
     public long SeenAtMs { get; private set; }
 
-    /// <summary>The node has been healthy throughout, has known every running sentinel, and no link was cut.</summary>
+    /// <summary>Whether, for its whole shutdown, the node was healthy, knew every running sentinel, and no network link was cut.</summary>
     public bool IsUndisturbed { get; private set; } = true;
 
     /// <summary>The node has shut down cleanly, and was not killed.</summary>

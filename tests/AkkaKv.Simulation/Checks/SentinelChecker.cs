@@ -6,10 +6,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>
-/// Reads the messages between the nodes. While a sentinel keeps its disk, it votes once in an epoch and its epochs never go back. An epoch has one leader,
-/// which has a majority's votes; a configuration names one master, and a version of the slot map has one content.
-/// </summary>
+/// <summary>Checks the sentinels' protocol by inspecting their messages. While a sentinel keeps its disk, it votes once per epoch and its epochs never decrease. Each epoch has one leader, elected by a majority. Each configuration names one master, and each slot map version has one content.</summary>
 internal sealed class SentinelChecker
 {
     private readonly ClusterSimulation _world;

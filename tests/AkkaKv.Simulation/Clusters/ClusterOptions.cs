@@ -83,7 +83,7 @@ internal sealed record ClusterOptions
     /// <summary>An exporter continuously reads the data nodes' reports about the cluster.</summary>
     public bool HasExporter { get; init; }
 
-    /// <summary>The links between masters and replicas are a bottleneck of their own.</summary>
+    /// <summary>Whether the links between masters and replicas have their own bandwidth limit.</summary>
     public bool HasCongestedReplication { get; init; }
 
     /// <inheritdoc cref="Failures.BulkPublisher"/>

@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Disks;
 
-/// <summary>A file's bytes, twice: in the page cache, which processes see, and on the device, which survives a power cut.</summary>
+/// <summary>A simulated file with two copies of its bytes: the page cache, which processes see, and the device, which survives a power cut.</summary>
 internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) : Inode
 {
     public const int SectorLength = 512;

@@ -1,4 +1,4 @@
 namespace AkkaKv.Simulation.Disks;
 
-/// <summary>A file or a directory, apart from its names.</summary>
+/// <summary>A file or directory on the simulated disk, independent of the names that link to it.</summary>
 internal abstract class Inode;

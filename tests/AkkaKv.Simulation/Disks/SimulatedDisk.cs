@@ -54,10 +54,7 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
         return _mounts[^1];
     }
 
-    /// <summary>
-    /// What kill -9 does to every process that has mounted the disk: files are closed, locks end, and the page cache survives. From now on the old views change
-    /// nothing. They report that no path exists, and all their other calls throw an <see cref="IOException"/>.
-    /// </summary>
+    /// <summary>Simulates kill -9 of every process that has mounted the disk: files are closed, locks are released, and the page cache survives. The old mounts then report that no path exists, and all their other calls throw an <see cref="IOException"/>.</summary>
     public void Unmount()
     {
         foreach (var mount in _mounts)
@@ -96,7 +93,7 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
             return null;
         }
 
-        // Most bytes are in the largest file, but the small ones have formats of their own.
+        // Pick the largest file half of the time, because it has most of the bytes. Otherwise pick any file, because the small ones have their own formats.
         var (path, file) = random.Chance(0.5) ? files.MaxBy(found => found.File.Length) : random.Pick(files);
         var offset = (int)random.Between(0, file.Length - 1);
         file.Sync();

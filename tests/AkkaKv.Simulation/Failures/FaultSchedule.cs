@@ -4,10 +4,7 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Failures;
 
-/// <summary>
-/// Decides what fails when. Faults come in bursts that hit related hosts, because data are lost by combinations. Some are set off by a log line, any line:
-/// a process logs when it changes its state, and the moments around a change are the dangerous ones.
-/// </summary>
+/// <summary>Decides which faults are injected, and when. Faults come in bursts that hit related hosts, because data loss usually takes a combination of faults. Some faults are triggered by an arbitrary log line, because a process logs when its state changes, and those moments are the most vulnerable.</summary>
 internal sealed class FaultSchedule
 {
     private const int TriesMax = 3;

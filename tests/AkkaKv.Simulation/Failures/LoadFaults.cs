@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Machines;
 
 namespace AkkaKv.Simulation.Failures;
 
-/// <summary>Processes that live and work, but slowly. None of these faults is a reason to replace a master.</summary>
+/// <summary>Faults that slow processes down without stopping them. None of them justifies replacing a master.</summary>
 internal static class LoadFaults
 {
     public static readonly Fault[] All =
@@ -20,7 +20,7 @@ internal static class LoadFaults
 
     private const double PauseGrowth = 1.1;
 
-    /// <summary>The keyspace is nearly always in the middle of a command, while the other threads of its process run.</summary>
+    /// <summary>Keeps a node busy executing commands almost all the time, while the other threads of its process keep running.</summary>
     private static bool RunLongCommands(FaultContext scene, Host host)
     {
         if (host is not { HasData: true, HasSentinel: false, IsServing: true, Process: { } process })

@@ -39,7 +39,7 @@ internal sealed class SimulatedTcpEndpoint
 
     public int Room => Math.Max(0, _fabric.Weather.WindowBytes - _sentBytes - Peer.UnreadBytes);
 
-    /// <summary>Set by a sender that has found no <see cref="Room"/>.</summary>
+    /// <summary>Whether a sender found the connection's buffer full (see <see cref="Room"/>) and is waiting for space.</summary>
     public bool WaitsForRoom { get; set; }
 
     /// <summary>Extra delay for this end's bytes, on top of the network's usual delay.</summary>

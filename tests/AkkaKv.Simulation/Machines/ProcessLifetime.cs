@@ -15,7 +15,7 @@ internal sealed class ProcessLifetime(EventQueue queue)
 
     public bool IsPaused => _pauses > 0;
 
-    /// <summary>The present event is one that a socket thread would handle.</summary>
+    /// <summary>Whether the current simulation event is one that a socket I/O thread would handle in a real process.</summary>
     public bool IsInSocketEvent { get; set; }
 
     /// <summary>
@@ -29,7 +29,7 @@ internal sealed class ProcessLifetime(EventQueue queue)
 
     public void After(long delayUs, Action action) => queue.After(delayUs, () => Deliver(action));
 
-    /// <summary>Runs an event now, or when the process can, or never if it is over.</summary>
+    /// <summary>Runs an event in the simulated process: at once if possible, later if the process is paused or busy, and never if it has ended.</summary>
     public void Deliver(Action action)
     {
         if (IsOver)

@@ -4,10 +4,7 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>
-/// Without a quorum, slots are handed over only when a replica of the target has their keys, unless all are down. The checkers of keys cannot see a breach,
-/// because they allow any loss there.
-/// </summary>
+/// <summary>Checks that without quorum replication, a slot move transfers ownership only after a replica of the target has the keys, unless all its replicas are down. The key checkers cannot detect a violation, because they allow any loss without a quorum.</summary>
 internal sealed class HandoverChecker
 {
     private readonly ClusterSimulation _world;
@@ -41,7 +38,7 @@ internal sealed class HandoverChecker
 
         if (move.State == WatchedMove.Connecting)
         {
-            // A replication offset predates the copying of the slots if a later query finds the move still connecting.
+            // If a later query finds the slot move still connecting, the replication offset read earlier is known to predate the copying of keys.
             if (progress.LastRead is { } read && read.AtMs < move.AskedAtMs)
             {
                 progress.OffsetBeforeCopy = read.Offset;

@@ -15,7 +15,7 @@ internal sealed class MetadataChecker
     /// <summary>The prefix of the checked keys, which are written before the first fault and never removed.</summary>
     public const string KeyPrefix = "idle:";
 
-    /// <summary>Idle times are whole seconds, and the dates of two hosts differ.</summary>
+    /// <summary>The tolerance for comparing idle times. They are reported in whole seconds, and the clocks of two hosts differ.</summary>
     private const long IdleToleranceSeconds = 2;
 
     private const long TimeoutMs = 2_000;

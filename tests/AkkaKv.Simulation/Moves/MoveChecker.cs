@@ -28,7 +28,7 @@ internal sealed class MoveChecker
     /// <summary>Whether clients flush or swap databases, which interrupts moves.</summary>
     public bool ExpectsFlushes { get; set; }
 
-    /// <summary>An operator tells a node to cancel the move of a slot; null: all its moves.</summary>
+    /// <summary>Records that an operator told a node to cancel the move of a hash slot. A null slot means all of the node's moves.</summary>
     public void NoteCancellation(Host node, int? slot) => _cancellations.Add((node, slot));
 
     /// <summary>Records that a resharding tool got OK for a move that had not begun to copy.</summary>

@@ -12,10 +12,7 @@ namespace AkkaKv.Simulation.Moves;
 /// </summary>
 internal sealed class MoveMemoryChecker(ClusterSimulation world)
 {
-    /// <summary>
-    /// The tolerance on a slot move's buffered bytes, which include a piece of the copy, with values of up to 10 MB, and the writes since the source last
-    /// checked.
-    /// </summary>
+    /// <summary>How far a slot move may exceed its buffer limit. The buffer also holds one chunk of copied keys, with values of up to 10 MB, and the writes made since the source last checked the limit.</summary>
     private const long ToleranceBytes = 40 << 20;
 
     /// <summary>The connections on which a peer has reported that it is full and evicts nothing.</summary>

@@ -19,7 +19,7 @@ internal sealed class NewNodeChecker
     private readonly HashSet<Host> _unstarted;
     private int _ends;
 
-    /// <summary>How many data processes had ended when all data nodes were last seen to have the user.</summary>
+    /// <summary>The number of data node exits counted when the test's ACL user was last seen on every data node.</summary>
     private int? _endsWhenEverywhere;
 
     private NewNodeChecker(ClusterSimulation world) =>

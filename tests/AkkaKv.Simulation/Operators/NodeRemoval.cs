@@ -3,10 +3,7 @@ using AkkaKv.Simulation.Moves;
 
 namespace AkkaKv.Simulation.Operators;
 
-/// <summary>
-/// An operator stops a node for good. It is started again if it ends without the sentinels' consent, because it is killed or gives up waiting, or if a sentinel
-/// logs that its slots have not moved. One that refuses to stop, because it cannot save, stays.
-/// </summary>
+/// <summary>Simulates an operator who permanently removes a node. The node is restarted if it exits without the sentinels' consent (it was killed or gave up waiting), or if a sentinel logs that its hash slots have not moved. A node that refuses to stop because it cannot save stays in the cluster.</summary>
 internal sealed class NodeRemoval
 {
     private readonly ClusterSimulation _world;

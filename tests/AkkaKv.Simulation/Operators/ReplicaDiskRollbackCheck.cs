@@ -65,7 +65,7 @@ internal sealed partial class ReplicaDiskRollbackCheck(ClusterSimulation world, 
         var hasReturned = AwaitReturn();
         world.Logged -= OnLogged;
 
-        // A master remembers what was confirmed only within its term.
+        // A master remembers the offsets that its replicas acknowledged only during its current term as master.
         if (hasReturned && TermOf(world.Monitoring.InfoOf(master)) == term && _vouchedOffset < confirmed && !_isWarned)
         {
             throw new InvariantViolation(

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A majority has lost its data, and only an operator can give it up.</summary>
+/// <summary>Tests for a shard whose majority has lost its data, so that it waits for an operator to accept the loss.</summary>
 public sealed class AcceptedLossCheckerTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     private static readonly ClusterOptions InMemory = new() { AppendFsync = null };

@@ -2,7 +2,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A background save fails, and no save point is near.</summary>
+/// <summary>Tests what happens when a background save fails and no automatic save is due soon.</summary>
 public sealed class FailedSaveTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Fact]

@@ -101,7 +101,7 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
         Assert.Equal("stale", Names(target));
         Call(source, ["MSET", .. Enumerable.Range(0, 40_000).Select(number => $"{{a}}{number}")]);
 
-        // The definitions change while the keys are on their way.
+        // Change the index definitions while a slot move is copying the keys.
         BeginMove(source, target);
         for (var endMs = World.Queue.NowMs + PatienceMs; Names(target) != "early";)
         {

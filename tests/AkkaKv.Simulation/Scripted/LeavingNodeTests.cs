@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Stopping nodes whose shards the sentinels assign.</summary>
+/// <summary>Tests stopping data nodes in a cluster where the sentinels assign nodes to shards.</summary>
 public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Fact]

@@ -3,9 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>
-/// What a cluster remembers of itself when disks are lost. It has one sentinel, which cannot learn anything from a peer. The key <c>hello</c> is in slot 866.
-/// </summary>
+/// <summary>Tests which cluster state survives when disks are lost. The cluster has a single sentinel, so it cannot recover state from a peer. The key <c>hello</c> is in hash slot 866.</summary>
 public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     /// <summary>The time for a change of the cluster's state to reach every node.</summary>

@@ -21,7 +21,7 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
         AwaitLog(first, "confirm this node as the master");
         AwaitReply("cluster_slots_assigned:16384", first, "CLUSTER", "INFO");
 
-        // Slot 16383 has no keys, so nothing but the source's own check is written to the target.
+        // Hash slot 16383 has no keys, so the only write that the target receives is the source's own test write.
         Assert.Equal("OK", Ask(second, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "16383", "16383", "NODE", firstId));
 
         // While the master is still waiting for its quorum, it accepts a slot move and delays it.

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A peer with Valkey's handshake follows a master. It confirms the master's offset, whatever it has understood.</summary>
+/// <summary>Tests a replica that connects with Valkey's handshake. Such a replica acknowledges the master's offset even for commands that it did not understand.</summary>
 public sealed class OlderReplicaTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Theory]

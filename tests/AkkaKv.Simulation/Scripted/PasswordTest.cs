@@ -49,7 +49,7 @@ public abstract class PasswordTest(ITestOutputHelper output) : ScriptedTest(outp
         Await("the start", () => hosts.All(host => host.IsServing));
     }
 
-    /// <summary>Which of the three passwords a process accepts.</summary>
+    /// <summary>Returns the test passwords (old, new and leaked) that a process accepts for a user.</summary>
     private protected string[] Accepted(Host host, string user = "default")
     {
         (var usual, World.ClientPassword) = (World.ClientPassword, null);

@@ -72,7 +72,7 @@ public sealed class QuorumMemberStateTests(ITestOutputHelper output) : ScriptedT
         var replica = Replicas[0];
         AwaitClaim(replica, "System");
 
-        // The disk takes quorum.json again, but has no room for a rewrite.
+        // Let the disk accept writes to quorum.json again, but leave it too little space to rewrite the append-only file.
         Assert.Equal(1_000, Call(Router, ["SADD", "set", .. Enumerable.Range(0, 1_000).Select(_ => $"{World.Random.Next():x16}")]).Integer);
         replica.Disk.FailFsyncs = 1;
         Await("the failure", () => Info(replica, "persistence", "aof_last_write_status") == "err");

@@ -164,7 +164,7 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
         file.Write(Encoding.Latin1.GetBytes(text), offset: 0);
     }
 
-    /// <summary>The files that a node has put aside.</summary>
+    /// <summary>The data files of which a node has kept a copy before overwriting them.</summary>
     private protected static string[] KeptFiles(Host host) =>
         [.. host.Disk.Files.Select(file => file.Path).Where(path => path.StartsWith(PathOf(host, "kept/"), StringComparison.Ordinal))];
 

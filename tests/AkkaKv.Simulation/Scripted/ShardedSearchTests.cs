@@ -11,7 +11,7 @@ public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTest(
     private const int SearchesMin = 20;
     private const int DocumentCount = 60;
 
-    /// <summary>A machine so slow that each step of a query is a slice of its own.</summary>
+    /// <summary>The simulated cost of one clock read, in nanoseconds. It is so high that every step of a search query uses up a whole time slice.</summary>
     private const long SlowClockReadingNs = 500_000;
 
     private static readonly string[] Create = ["FT.CREATE", "idx", "SCHEMA", "position", "NUMERIC"];

@@ -14,7 +14,7 @@ public sealed class VanishedClientTests(ITestOutputHelper output) : ScriptedTest
         Assert.Equal("OK", Ask(client, "SET", "hello", "in the first shard"));
         Pause(Node(1));
 
-        // PUBLISH waits for the replies before it.
+        // The router holds PUBLISH back until the earlier commands of the pipeline have been answered.
         string[][] pipeline = [["EVAL", "return redis.call('DEL', KEYS[1])", "1", "hello"], ["PUBLISH", "news", "deleted"],
             ["SET", "key", "in the second shard"]];
         client.Send(pipeline, 10_000, (replies, _) => Assert.All(replies, Assert.Null));

@@ -56,7 +56,7 @@ public abstract class ZoneTest(ITestOutputHelper output) : ScriptedTest(output)
         }
     }
 
-    /// <summary>Starts one more node in each of these zones.</summary>
+    /// <summary>Starts one additional data node in each of the given zones.</summary>
     private protected void Add(string zones)
     {
         foreach (var (node, zone) in World.Hosts.Where(host => host is { HasData: true, IsWanted: false }).Zip(zones).ToList())

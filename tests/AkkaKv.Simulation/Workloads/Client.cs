@@ -4,10 +4,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>
-/// A client library: finds a server, and says what became of each request. It repeats only what was answered MOVED. It keeps a connection as long as
-/// the server answers, so a direct client stays with a deposed master.
-/// </summary>
+/// <summary>A simulated client library that finds a server and reports each request's outcome. It retries only after a MOVED reply. It keeps a connection as long as the server answers, so a direct client stays connected to a replaced master.</summary>
 internal sealed class Client
 {
     private const int RedirectsMax = 2;
@@ -62,7 +59,7 @@ internal sealed class Client
         var link = Link = _context.NewLink(_movedTo ?? addresses[(int)_random.Between(0, addresses.Count - 1)]);
         _movedTo = null;
 
-        // Without shards a replica answers reads, which may be stale. Clients of sentinels ask for the role, too.
+        // In an unsharded cluster a replica answers reads, possibly with stale data. So check the server's role, as Sentinel-aware clients do.
         var (asksForRole, database) = (_isDirect && !_context.Target.HasShards, _context.Options.Database);
         string[][] greeting = [.. asksForRole ? [["ROLE"]] : (string[][])[], .. database != 0 ? [["SELECT", $"{database}"]] : (string[][])[]];
         if (greeting.Length == 0)

@@ -72,7 +72,7 @@ internal static class ReplyClassifier
             return RequestOutcome.Unknown;
         }
 
-        // Each script of the workloads uses one slot, so it is its first command that fails.
+        // Each workload script uses a single hash slot, so this key error occurs at the script's first command, before any write.
         if (IsError(reply, "ERR Script attempted to access a non local key") || IsError(reply, "ERR Script attempted to access an undeclared key"))
         {
             return RequestOutcome.Refused;

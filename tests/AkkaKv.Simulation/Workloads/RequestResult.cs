@@ -24,7 +24,7 @@ internal enum RequestOutcome
 /// <param name="EndedMs">The simulation time at which the reply arrived or the client gave up.</param>
 internal sealed record RequestResult(Request Request, RequestOutcome Outcome, RespValue? Reply, string Server, long SentMs, long EndedMs)
 {
-    /// <summary>The reply to a request that was executed and cannot fail by itself.</summary>
+    /// <summary>Returns the reply to an executed request whose command is not expected to return an error.</summary>
     public RespValue Result =>
         Reply is { IsError: false } reply ? reply : throw new Engine.InvariantViolation("errors", $"{this}: the documentation does not list this error");
 

@@ -127,7 +127,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
                 new MultiKeyClient(_context, _reference, chance).Start(pauseMs);
                 break;
             case WorkloadKind.KeyExpiry or WorkloadKind.FieldExpiry:
-                // Several sessions at a time, so that a slot move is likely to meet one. The last client's keys all expire.
+                // Run several session clients at once, so that a slot move is likely to hit a live session key. The last client lets all its keys expire.
                 for (var index = 0; index < 4; index++)
                 {
                     new SessionClient(_context, chance, isField: kind == WorkloadKind.FieldExpiry) { Renews = index < 3 }.Start(chance.Pick(150, 300, 500));

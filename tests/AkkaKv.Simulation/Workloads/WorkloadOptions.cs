@@ -46,7 +46,7 @@ internal enum ModuleKind
 {
     SmallJson,
 
-    /// <summary>Documents beyond 4 KB, which have another layout in memory.</summary>
+    /// <summary>JSON documents larger than 4 KB, which use a different memory layout than small ones.</summary>
     LargeJson,
     Bloom,
     Cuckoo,

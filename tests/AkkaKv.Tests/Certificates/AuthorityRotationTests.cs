@@ -6,7 +6,7 @@ using AkkaKv.Network.Tls;
 
 namespace AkkaKv.Tests.Certificates;
 
-/// <summary>Handshakes between two processes while their authority changes. Each is repeated, so that there is a session to resume.</summary>
+/// <summary>Tests TLS handshakes between two processes while their certificate authority is rotated. Each handshake is repeated, so that TLS session resumption is covered too.</summary>
 public sealed class AuthorityRotationTests
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);

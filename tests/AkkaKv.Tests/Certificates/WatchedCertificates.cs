@@ -58,7 +58,7 @@ internal sealed class WatchedCertificates : ILog, IDisposable
     public void Trust(params TestAuthority[] authorities) =>
         File.WriteAllLines(Files.CaFile, authorities.Select(authority => File.ReadAllText(authority.CaFile)));
 
-    /// <summary>Polls until changed files have been applied, and refused ones tried again.</summary>
+    /// <summary>Runs the certificate reloader's polls until changed files have been applied and rejected files have been retried.</summary>
     public void Poll(TimeSpan after = default)
     {
         _machine.MonotonicMs += (long)after.TotalMilliseconds;

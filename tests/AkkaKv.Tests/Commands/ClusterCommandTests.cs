@@ -5,7 +5,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>A data node of three shards: it has the slots 0 to 5460, in which are hello (866) and bar (5061), but not foo (12182).</summary>
+/// <summary>Tests the CLUSTER commands at a data node in a three-shard cluster. The node owns hash slots 0 to 5460, which include the keys hello (866) and bar (5061), but not foo (12182).</summary>
 public sealed class ClusterCommandTests : IDisposable
 {
     private static readonly ShardNode Self = new("10.0.0.1", 7001);

@@ -7,7 +7,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>SHUTDOWN SAFE, HOTKEYS and the flags of Redis 8 at the master of the slots 0 to 8191, in which are hello (866) and bar (5061).</summary>
+/// <summary>Tests SHUTDOWN SAFE, HOTKEYS and Redis 8's flags in cluster mode. The master under test owns hash slots 0 to 8191, which include the keys hello (866) and bar (5061).</summary>
 public sealed class ClusterInspectionTests : IDisposable
 {
     private readonly TestNode _node = new(new ServerSettings { RedisVersion = RedisVersion.Redis88 });

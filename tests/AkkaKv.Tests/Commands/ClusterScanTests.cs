@@ -97,7 +97,7 @@ public sealed class ClusterScanTests : IDisposable
         return found;
     }
 
-    /// <summary>The source keeps its copies, as it does for a while after a real move.</summary>
+    /// <summary>The source shard keeps its copies of the moved keys, as it does for a while after a real slot move.</summary>
     private void Move(SlotRange slots, string target)
     {
         _map = _map.Begin(new SlotMove("m", _map.OwnerOf(slots.First)!, target, [slots]))!.Complete("m")!;

@@ -4,7 +4,7 @@ using AkkaKv.Tests.Commands.Imports;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>Which keys a script may use at a node that has the slots of hello and bar, but not that of foo.</summary>
+/// <summary>Tests which keys a script may access in cluster mode. The node owns the hash slots of the keys "hello" and "bar", but not that of "foo".</summary>
 public sealed class ClusterScriptTests : IDisposable
 {
     private const string TwoSlots = "redis.call('SET', 'hello', 1) return redis.call('INCR', 'bar')";

@@ -3,7 +3,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>The setting enable-debug-command.</summary>
+/// <summary>Tests the <c>enable-debug-command</c> setting.</summary>
 public sealed class DebugPermissionTests
 {
     private const string Refusal = "(error) ERR DEBUG command not allowed. If the enable-debug-command option is set to \"local\"";

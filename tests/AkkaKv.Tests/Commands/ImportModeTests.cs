@@ -2,7 +2,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary><c>import-mode</c> and CLIENT IMPORT-SOURCE.</summary>
+/// <summary>Tests the <c>import-mode</c> setting and the CLIENT IMPORT-SOURCE command.</summary>
 public sealed class ImportModeTests : IDisposable
 {
     private readonly TestNode _node = new();

@@ -5,7 +5,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>Slots that move from shard a (hello is in slot 866, bar in 5061) to shard b.</summary>
+/// <summary>Tests commands while hash slots move from shard a to shard b. The key "hello" is in slot 866, and "bar" in slot 5061.</summary>
 public sealed class SlotMoveCommandTests : IDisposable
 {
     private static readonly SlotMap First = SlotMap.Even(["a", "b"]);

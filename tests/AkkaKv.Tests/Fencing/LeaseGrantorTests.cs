@@ -263,7 +263,7 @@ public class LeaseGrantorTests
         Assert.Equal((0, 3), (refusal.LengthMs, refusal.Epoch));
     }
 
-    /// <summary>A leader that has this sentinel's vote promotes that node.</summary>
+    /// <summary>Simulates another sentinel winning this sentinel's vote and then promoting the given successor to master.</summary>
     private static void Lead(MonitorTestDriver probe, string leader, long epoch, HostPort successor)
     {
         probe.Feed(new PeerMessageArrived(new VoteRequest("mymaster", leader, epoch, 0) { SparesLease = true }));

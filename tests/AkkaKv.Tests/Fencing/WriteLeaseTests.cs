@@ -3,7 +3,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Fencing;
 
-/// <summary>A master's own side of its lease, with three voters whose leases last 1,000 ms.</summary>
+/// <summary>Tests how a master tracks its write lease. Three sentinels grant leases that last 1,000 ms.</summary>
 public class WriteLeaseTests
 {
     private readonly WriteLease _lease = new("mymaster", "run", 1, new HostPort("10.0.0.1", 6379), 0);

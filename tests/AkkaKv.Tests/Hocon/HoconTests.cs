@@ -133,7 +133,7 @@ public class HoconTests
         Assert.Equal([1, 2], Parse("a.b = [1]\na.b = ${a.b} [2]").Find("a.b")!.GetIntList());
     }
 
-    /// <summary>Regression test: each of these once took twice as long with every additional line.</summary>
+    /// <summary>Regression test: the time to parse each of these HOCON inputs once doubled with every additional line.</summary>
     [Fact]
     public void A_value_may_be_built_in_many_steps()
     {

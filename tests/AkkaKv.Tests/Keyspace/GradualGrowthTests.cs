@@ -121,7 +121,7 @@ public sealed unsafe class GradualGrowthTests : IDisposable
             Assert.Throws<OutOfMemoryException>(UseUpMemory);
             var split = Root.MovedBuckets;
 
-            // Keys that are far apart, so that no page becomes free.
+            // Use keys that lie far apart in memory, so that no allocator page becomes completely free.
             Assert.True(_database.Remove(BitConverter.GetBytes(removed * 10)));
             isMerged = Root.MovedBuckets < split;
         }

@@ -1,8 +1,6 @@
 namespace AkkaKv.Tests.Keyspace;
 
-/// <summary>
-/// Random operations against a plain dictionary, on guarded memory: freed blocks are poisoned, a write to one or a second free throws.
-/// </summary>
+/// <summary>Compares the key store with a plain dictionary under random operations. The allocator poisons freed blocks, and throws on a write after free or a double free.</summary>
 public sealed class StoreModelTests
 {
     [Theory]

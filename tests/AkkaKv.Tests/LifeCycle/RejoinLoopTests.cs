@@ -3,7 +3,7 @@ using AkkaKv.Node.LifeCycle;
 
 namespace AkkaKv.Tests.LifeCycle;
 
-/// <summary>A node whose cluster actor system ends.</summary>
+/// <summary>Tests what a node does when its Akka cluster actor system terminates.</summary>
 public sealed class RejoinLoopTests
 {
     private readonly ManualWorkers _workers = new();

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.LifeCycle;
 
-/// <summary>When a load balancer may send a router clients.</summary>
+/// <summary>Tests when a router reports itself ready to receive clients from a load balancer.</summary>
 public sealed class RouterHealthTests
 {
     private static readonly RouterReport Serving = new("mymaster", new HostPort("10.0.0.11", 6379), ConfigEpoch: 0, Clients: 0, MaxClients: 10,

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>Sockets on systems that report the end of a stream only to a pending receive.</summary>
+/// <summary>Tests disconnect detection on operating systems that report a closed connection only to a pending receive call.</summary>
 public sealed class DisconnectReadAheadTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

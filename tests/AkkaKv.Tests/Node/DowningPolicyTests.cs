@@ -2,7 +2,7 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>Only members that no node reaches are removed, and first by the side with most sentinels.</summary>
+/// <summary>Tests that a cluster member is removed only if no node can reach it, and that the side of a partition with the most sentinels acts first.</summary>
 public sealed class DowningPolicyTests
 {
     private const long StableAfterMs = 5_000;

@@ -20,7 +20,7 @@ public sealed class InlineDispatcherTests()
         Assert.NotEqual(teller, other);
     }
 
-    /// <summary>The borrowed thread must return to its own sockets, however much other work keeps coming.</summary>
+    /// <summary>A socket thread that runs an actor inline must return to its own sockets, however many messages keep arriving for the actor.</summary>
     [Fact]
     public async Task A_borrowed_thread_is_given_back_though_the_work_never_ends()
     {

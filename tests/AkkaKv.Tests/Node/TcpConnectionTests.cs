@@ -11,10 +11,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>
-/// The ways in which bytes get through a socket: an accepted connection's (epoll on Linux), an outgoing one's (SocketAsyncEventArgs), and TLS or a Unix socket
-/// with each.
-/// </summary>
+/// <summary>The socket I/O paths under test: that of accepted connections (epoll on Linux) and that of outgoing ones (SocketAsyncEventArgs), each also with TLS or a Unix socket.</summary>
 public sealed class TcpConnectionTests
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);

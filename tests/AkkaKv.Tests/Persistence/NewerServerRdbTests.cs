@@ -9,7 +9,7 @@ namespace AkkaKv.Tests.Persistence;
 /// <summary>Files and payloads from newer servers: known parts are read, and unknown ones are named in the error.</summary>
 public sealed class NewerServerRdbTests
 {
-    /// <summary>A hash as Valkey 9 has it: each field with its time, or -1.</summary>
+    /// <summary>A hash in Valkey 9's RDB encoding, where each field has its expiry time, or -1 for none.</summary>
     private static readonly byte[] ValkeyHash = [2, .. Texts("f", "v"), .. Int64(4_000_000_000_000), .. Texts("g", "w"), .. Int64(-1)];
 
     [Fact]

@@ -94,7 +94,7 @@ public sealed class RdbCollectionTests
     [Fact]
     public void Functions_slots_and_module_data_are_reported_or_skipped()
     {
-        // The number of a module's type: nine characters of six bits, ten bits of version.
+        // A module type's 64-bit RDB id consists of nine six-bit name characters and a ten-bit version.
         byte[] module = [247, 0x81, 0x7c, 0x8e, 0x5d, 0x35, 0xdb, 0x5b, 0x04, 0x01, 2, 1, 1, 5, 2, 7, 3, 1, 2, 3, 4, 4, 1, 2, 3, 4, 5, 6, 7, 8, 5,
             .. Text("data"), 0];
         byte[] records = [.. module, 244, 7, 60, 0, 245, .. Text("#!lua name=l"), .. Key(0, "k", Text("v"))];

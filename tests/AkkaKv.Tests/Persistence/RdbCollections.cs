@@ -7,7 +7,7 @@ internal static class RdbCollections
 {
     private static readonly string Long = new('x', 300);
 
-    /// <summary>Forms that Redis 7.0 reads: the key's bytes, and type and elements as the recording sink notes them.</summary>
+    /// <summary>RDB encodings that Redis 7.0 can read. Each sample has the key's RDB bytes, and the expected type and elements as text.</summary>
     public static IReadOnlyList<(byte[] Bytes, string Key, string Expected)> KnownToRedis70 =>
     [
         (Key(1, "list", Length(3), Texts("a", "b", "-7")), "list", "list: a, b, -7"),

@@ -4,7 +4,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Protocol;
 
-/// <summary>Tests that count allocations run alone: others would take the pooled segments that these have put back.</summary>
+/// <summary>Tests that count allocations run alone, because parallel tests would take the buffer segments that they return to the shared pool.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class AllocationCollection
 {

@@ -2,7 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Protocol;
 
-/// <remarks>The pool belongs to the process, so a test that ran beside these could take the released array.</remarks>
+/// <remarks>The array pool is shared by the whole process, so these tests run alone. A parallel test could otherwise take the released array.</remarks>
 [Collection(AllocationCollection.Name)]
 public sealed class LargeArraysTests
 {

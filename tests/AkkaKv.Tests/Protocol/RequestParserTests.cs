@@ -5,7 +5,7 @@ namespace AkkaKv.Tests.Protocol;
 
 public sealed class RequestParserTests
 {
-    /// <summary>Feeds <paramref name="input"/> up to each of <paramref name="ends"/> and describes what came out.</summary>
+    /// <summary>Feeds <paramref name="input"/> to the request parser in chunks that end at the offsets in <paramref name="ends"/>, and describes the results.</summary>
     private static string Run(byte[] input, int[] ends, bool unauthenticated = false)
     {
         var parser = new RequestParser { Unauthenticated = unauthenticated };
@@ -212,7 +212,7 @@ public sealed class RequestParserTests
             }
             else
             {
-                // Mostly sound requests with one byte changed reach deeper than noise does.
+                // Valid requests with one changed byte exercise more of the parser than random bytes do.
                 bytes = "*3\r\n$3\r\nSET\r\n$2\r\nab\r\n$10\r\n0123456789\r\nGET 'x y'\r\n*1\r\n$4\r\nPING\r\n"u8.ToArray();
                 bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
             }

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Protocol;
 
-/// <summary>A router that ended a frame at another byte than its master would give one client's replies to another.</summary>
+/// <summary>The router must find exactly the same RESP frame boundaries as the master. Otherwise it would deliver one client's replies to another.</summary>
 public sealed class ShortFrameScannerTests
 {
     private const int Rounds = 50_000;

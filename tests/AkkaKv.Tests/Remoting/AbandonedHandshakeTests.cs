@@ -154,7 +154,7 @@ public sealed class AbandonedHandshakeTests
         static byte[] Field(byte tag, byte[] value) => [tag, (byte)value.Length, .. value];
     }
 
-    /// <summary>An empty frame ends a connection as its loss does, and can be in one packet with the handshake's last frame.</summary>
+    /// <summary>An empty frame ends a connection just like a disconnect, and can arrive in the same packet as the handshake's last frame.</summary>
     private sealed class CloseAfterHandshakeStream(Socket socket) : NetworkStream(socket, ownsSocket: true)
     {
         private int _frameCount;

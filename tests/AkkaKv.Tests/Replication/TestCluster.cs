@@ -1,6 +1,6 @@
 namespace AkkaKv.Tests.Replication;
 
-/// <summary>Test nodes under one clock.</summary>
+/// <summary>A group of test data nodes that share one simulated clock.</summary>
 internal sealed class TestCluster(params TestNode[] nodes)
 {
     private const int PieceMax = 1 << 20;

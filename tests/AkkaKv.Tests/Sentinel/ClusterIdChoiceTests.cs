@@ -31,7 +31,7 @@ public sealed class ClusterIdChoiceTests
     [Fact]
     public void A_node_with_another_clusters_disk_is_outvoted() => Assert.Equal((false, Second), Run("s1", Pending, First, Second, Second));
 
-    /// <summary>Ten seconds in a cluster of three voters and one shard of three nodes.</summary>
+    /// <summary>Simulates ten seconds in a cluster with three voting sentinels and one shard of three nodes.</summary>
     private static (bool Creates, string? Recalled) Run(string sentinel, string? third, params string[] dataNodes)
     {
         var choice = new ClusterIdChoice(sentinel, ["s1", "s2", "s3"]);

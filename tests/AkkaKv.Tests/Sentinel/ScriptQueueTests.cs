@@ -2,7 +2,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>The rules of sentinel.conf for scripts: how many, how long, and when again.</summary>
+/// <summary>Tests sentinel.conf's rules for notification scripts: how many may run, how long they may take, and when they are retried.</summary>
 public class ScriptQueueTests
 {
     private readonly ScriptQueue _queue = new();

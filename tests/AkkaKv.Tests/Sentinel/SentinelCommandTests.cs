@@ -101,7 +101,7 @@ public class SentinelCommandTests
             ["debug"] = -2,
             ["failover"] = 3,
             ["flushconfig"] = 2,
-            // The subcommands that Redis does not have, and PLAN.
+            // The SENTINEL subcommands that only AkkaKv has, and SENTINEL PLAN.
             ["forget"] = 4,
             ["accept-data-loss"] = 3,
             ["timeline"] = 3,

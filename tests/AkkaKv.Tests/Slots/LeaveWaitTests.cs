@@ -2,7 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
 
-/// <summary>A node that was told to stop, and hears no sentinel.</summary>
+/// <summary>Tests how a node that was told to stop behaves when no sentinel answers it.</summary>
 public sealed class LeaveWaitTests
 {
     private const long TimeoutMs = 300_000;

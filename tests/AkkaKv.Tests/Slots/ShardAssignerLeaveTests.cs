@@ -267,7 +267,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
         return assignments;
     }
 
-    /// <summary>The nodes that stay when the first replica leaves announce themselves.</summary>
+    /// <summary>Simulates announcements from the master and the second replica, which stay in the shard when the first replica leaves.</summary>
     private static void HearOthers(ShardAssigner assignments, long now)
     {
         assignments.Hear(Leaving.Master, Leaving.Name, now);

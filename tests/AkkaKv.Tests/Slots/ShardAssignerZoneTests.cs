@@ -2,9 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
 
-/// <summary>
-/// Tests when a sentinel sends zone repair instructions. The shards are on the hosts a, a, b and b, c, c, and no node carries the instructions out.
-/// </summary>
+/// <summary>Tests when a sentinel orders nodes to move so that a shard spans more zones. One shard's nodes are on hosts a, a and b, and the other's on b, c and c. No node carries the orders out.</summary>
 public sealed class ShardAssignerZoneTests : IShardAssignerHost
 {
     private static readonly ShardNode[] Nodes = [.. "aabbcc".Select((host, index) => new ShardNode($"{host}", index + 1))];

@@ -33,7 +33,7 @@ internal sealed class MemorySocket : ConnectedSocket
 
     internal override IWorkers Workers { get; } = new ManualWorkers();
 
-    /// <summary>Bytes of the peer arrive at a connection that waits for some.</summary>
+    /// <summary>Delivers bytes from the peer to a connection that is waiting to receive.</summary>
     public void Arrive(string text)
     {
         _io.Unread = Encoding.Latin1.GetBytes(text);

@@ -4,9 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Proof.Fuzz.Coverage;
 
-/// <summary>
-/// Which branches of the instrumented assemblies were taken, and about how often: an input that does something new is worth changing further.
-/// </summary>
+/// <summary>Records which branches of the instrumented assemblies were taken, and roughly how often. The fuzzer uses this to keep mutating inputs that reach new code.</summary>
 internal sealed unsafe class BranchCoverageMap
 {
     private const int Size = 1 << 16;

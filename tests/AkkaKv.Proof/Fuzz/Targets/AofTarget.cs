@@ -8,9 +8,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>
-/// Append-only files as replayed at startup, and manifests. Truncating a file at the end of its valid prefix must give a valid file with the same keys.
-/// </summary>
+/// <summary>Fuzzes the startup replay of append-only files, and the parsing of AOF manifests. Truncating a file at the end of its valid prefix must give a valid file with the same keys.</summary>
 internal sealed class AofTarget : IFuzzTarget
 {
     public const string TargetName = "aof";

@@ -3,7 +3,7 @@ using AkkaKv.Hocon;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Configuration files: parsed, or refused with the parser's own exception.</summary>
+/// <summary>Fuzzes the HOCON configuration parser. Each input must be parsed, or be refused with the parser's own exception type.</summary>
 internal sealed class HoconTarget : IFuzzTarget
 {
     public const string TargetName = "hocon";

@@ -17,7 +17,7 @@ internal sealed class JsonTextTarget : IFuzzTarget
 {
     public const string TargetName = "json";
 
-    // A module's value of the type "ReJSON-RL" in version 4, and the start of a string with a length of 32 bits.
+    // The first bytes of a RESTORE payload for a JSON document: the module type "ReJSON-RL" in version 4, then the marker of a string with a 32-bit length.
     private static readonly byte[] CborHead = Convert.FromHexString("078145E25238DF912C040580");
 
     private readonly Store _store = new(1, hashSeed: 0x5EED);

@@ -57,7 +57,7 @@ internal sealed class QueryTarget : IFuzzTarget
             }
             catch (SearchException)
             {
-                // A refusal is a correct answer.
+                // The query parser refused the fuzz input, which is allowed.
             }
         }
     }

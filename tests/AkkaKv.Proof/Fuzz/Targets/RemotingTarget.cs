@@ -7,10 +7,7 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>
-/// Remoting input: raw bytes from unauthenticated peers, and messages from authenticated ones. The first byte chooses a message layout or the port. A message
-/// is decoded, or refused with an exception that drops only that message. The port must keep working afterwards.
-/// </summary>
+/// <summary>Fuzzes node-to-node traffic: raw bytes from unauthenticated peers, and messages from authenticated ones. The input's first byte selects a message type to decode, or sends the bytes to the remoting port. A message must be decoded, or be refused with an exception that drops only that message. The port must keep working afterwards.</summary>
 internal sealed class RemotingTarget : IFuzzTarget
 {
     public const string TargetName = "remoting";
@@ -49,7 +46,7 @@ internal sealed class RemotingTarget : IFuzzTarget
         }
         if (WireMessages.Layouts[layout].Serializer == WireMessages.Hyperion)
         {
-            // Random bytes would not get past the first type's name.
+            // Start from a valid serialized message, because the deserializer would reject random bytes at the first type name.
             SentinelOutlook example = SentinelOutlook.Example;
             var outlook = new SentinelOutlook([.. Enumerable.Repeat(example.Masters[0], random.Next(3))],
                 [new EventOutlook(random.NextInt64(), "+sdown", new string('x', random.Next(300)))]);
@@ -99,7 +96,7 @@ internal sealed class RemotingTarget : IFuzzTarget
         }
     }
 
-    /// <summary>Sends the bytes, says that no more come, and waits for the other side to close.</summary>
+    /// <summary>Sends the bytes, shuts down the socket's sending side, and waits for the peer to close the connection.</summary>
     private void Call(ReadOnlySpan<byte> bytes)
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

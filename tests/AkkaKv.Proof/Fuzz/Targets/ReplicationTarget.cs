@@ -52,7 +52,7 @@ internal sealed class ReplicationTarget : IFuzzTarget
     {
     }
 
-    /// <summary>Describes the link's effects for these bytes. Input after it drops the connection is ignored.</summary>
+    /// <summary>Feeds bytes to a replica's replication link and describes what the link did. Bytes that follow a disconnect are ignored.</summary>
     private static string Feed(byte[] input, int piece)
     {
         var link = new UpstreamLink(new UpstreamSettings("h", 1, 2));
@@ -91,8 +91,7 @@ internal sealed class ReplicationTarget : IFuzzTarget
                 break;
             }
         }
-        // Leave the position out if the link was dropped: how much invalid input is consumed depends on how it is split. The position at which the command
-        // stream starts must not.
+        // Omit the input position if the replication link was dropped, because the amount of invalid input consumed depends on how the bytes were split. The position at which the command stream starts must be the same for every split.
         return link.State == UpstreamState.Waiting ? seen.ToString() : $"{seen}{loaded} then {link.State} at {at}";
     }
 

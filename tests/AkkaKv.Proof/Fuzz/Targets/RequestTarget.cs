@@ -9,7 +9,7 @@ internal sealed class RequestTarget : IFuzzTarget
 {
     public const string TargetName = "resp";
 
-    /// <summary>Inputs up to this length are split at every byte; longer ones at some.</summary>
+    /// <summary>Fuzz inputs up to this length are split at every byte position. Longer inputs are split at only some positions.</summary>
     private const int EverySplitMax = 96;
 
     /// <inheritdoc/>
@@ -73,7 +73,7 @@ internal sealed class RequestTarget : IFuzzTarget
         yield return [.. Enumerable.Range(1, length)];
     }
 
-    /// <summary>Feeds the input up to each of the ends and describes what came out. The host keeps what was not used at the front of its buffer.</summary>
+    /// <summary>Feeds the input to the request parser in chunks that end at the given offsets, and describes the results. Unconsumed bytes stay at the front of the buffer, as they do in the server.</summary>
     private static string Parse(byte[] input, int[] ends, bool unauthenticated)
     {
         var parser = new RequestParser { Unauthenticated = unauthenticated };

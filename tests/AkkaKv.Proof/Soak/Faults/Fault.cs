@@ -1,7 +1,7 @@
 namespace AkkaKv.Proof.Soak.Faults;
 
 /// <summary>A temporary injected fault.</summary>
-/// <param name="Description">The fault and its victim.</param>
+/// <param name="Description">A description of the injected fault and of what it hits.</param>
 /// <param name="Begin">Injects the fault.</param>
 /// <param name="Hold">How long the fault lasts.</param>
 /// <param name="Heal">Ends the fault.</param>

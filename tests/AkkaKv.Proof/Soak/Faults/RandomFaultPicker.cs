@@ -9,7 +9,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Proof.Soak.Faults;
 
-/// <summary>Draws faults. Half of those that hit one process hit the master.</summary>
+/// <summary>Picks random faults to inject. Half of the faults that target a single process target the master.</summary>
 /// <param name="topology">The processes that faults can hit.</param>
 /// <param name="random">The source of all random choices.</param>
 /// <param name="chosen">The names of the faults to draw from; empty for all that the topology allows.</param>
@@ -76,7 +76,7 @@ internal sealed class RandomFaultPicker(SoakTestCluster topology, Random random,
 
     private Fault Kill(NodeProcess victim)
     {
-        // The process often stays down until it is replaced, and sometimes returns before its failure is detected.
+        // A killed process often stays down until a failover replaces it, and sometimes restarts before its failure is detected.
         TimeSpan away = Seconds(random.Next(4) == 0 ? 0.1 : 1, 6);
         return new Fault($"kill -9 {victim.Name}, started again after {away.TotalSeconds:0.0} s",
             () => topology.KillAsync(victim), away, () => Do(() => topology.Start(victim)));

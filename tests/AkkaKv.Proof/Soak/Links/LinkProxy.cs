@@ -64,7 +64,7 @@ internal sealed class LinkProxy(NetworkLinkFaults rules, string target, int port
         }
         catch (SocketException)
         {
-            // The process does not listen, yet or any more.
+            // The process behind the proxy has not started listening yet, or has stopped.
             near.LingerState = new LingerOption(true, 0);
             near.Dispose();
             far.Dispose();

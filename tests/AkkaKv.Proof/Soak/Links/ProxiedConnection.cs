@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Proof.Soak.Links;
 
-/// <summary>One connection through a proxy: what either side sends reaches the other when the link's state in that direction lets it.</summary>
+/// <summary>A TCP connection through a fault-injecting proxy. Bytes are forwarded in each direction whenever the injected network faults allow it.</summary>
 internal sealed class ProxiedConnection(NetworkLinkFaults rules, Socket near, Socket far, int sourcePort, string target)
 {
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(5);
@@ -34,7 +34,7 @@ internal sealed class ProxiedConnection(NetworkLinkFaults rules, Socket near, So
         }
     }
 
-    /// <summary>Ends both sides with a reset, as a firewall does that forgets a connection.</summary>
+    /// <summary>Closes both sides of the proxied connection with a TCP reset, like a firewall that has forgotten the connection.</summary>
     public void Break()
     {
         _isBroken = true;

@@ -12,7 +12,7 @@ namespace AkkaKv.Proof.Soak.Links;
 /// <param name="nodes">The processes to search.</param>
 internal sealed class SocketOwners(Func<IEnumerable<NodeProcess>> nodes)
 {
-    /// <summary>The owner's name for connections from outside the topology.</summary>
+    /// <summary>The process name reported for connections that no process of the test cluster opened.</summary>
     public const string Clients = "clients";
 
     private const string SocketLink = "socket:[";

@@ -9,7 +9,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Proof.Soak.Reporting;
 
-/// <summary>What a node holds at the end of a run, of the keys that the workloads use.</summary>
+/// <summary>The values that one node holds for the workloads' keys at the end of a soak run.</summary>
 /// <param name="Collections">Elements of lists and sets, by key.</param>
 /// <param name="Counters">Values of counters, by key.</param>
 /// <param name="Registers">Values of registers, by key.</param>
@@ -54,7 +54,7 @@ internal sealed record FinalState(
     {
         foreach ((string key, string[] elements) in Collections)
         {
-            // A set has no order; a list has.
+            // Compare the elements of a list in order, and those of a set regardless of order.
             string[] others = other.Collections[key];
             bool isSame = key.StartsWith("set:", StringComparison.Ordinal) ? elements.ToHashSet().SetEquals(others) : elements.SequenceEqual(others);
             if (!isSame)

@@ -7,7 +7,7 @@ namespace AkkaKv.Proof.Soak.Reporting;
 internal sealed record ProcessResourceGrowth(
     string Name, int Start, TimeSpan Age, long ResidentKbEarly, long ResidentKbLate, int HandlesEarly, int HandlesLate);
 
-/// <summary>Looks for memory and handles that only grow.</summary>
+/// <summary>Detects leaks by checking whether a process's memory or open handles keep growing during a soak run.</summary>
 internal static class ResourceGrowthCheck
 {
     /// <summary>Allowed growth in handles after warm-up, because connections come and go.</summary>

@@ -3,7 +3,7 @@ using AkkaKv.Proof.Soak.Topology;
 
 namespace AkkaKv.Proof.Soak.Scaling;
 
-/// <summary>Starts data nodes in threes and stops them again, as an operator does, and kills processes between.</summary>
+/// <summary>Scales a test cluster by starting and stopping data nodes in groups of three, as an operator would. Between these steps it kills processes.</summary>
 internal sealed class ScalingEvents(ScalingTopology topology, Timeline timeline, RunClock clock, Random random)
 {
     /// <summary>The fewest data nodes per shard that still have a quorum while one is down.</summary>

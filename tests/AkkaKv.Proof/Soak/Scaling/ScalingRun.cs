@@ -15,7 +15,7 @@ internal static class ScalingRun
     private const int GapsShown = 5;
     private const int ViolationsShown = 30;
 
-    /// <summary>Errors that only a client of a cluster understands.</summary>
+    /// <summary>The Redis Cluster errors that only a cluster-aware client can handle.</summary>
     private static readonly string[] OfSlots = ["MOVED", "ASK", "CROSSSLOT", "CLUSTERDOWN"];
 
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(60);
@@ -104,7 +104,7 @@ internal static class ScalingRun
         return violations.Length == 0;
     }
 
-    /// <summary>Waits until the router answers a write. Later checks report a failure.</summary>
+    /// <summary>Waits until the router answers a write. If it never does, later checks report the failure.</summary>
     private static async Task ServesAsync(WorkloadClient client, RunClock clock)
     {
         long from = clock.NowUs;

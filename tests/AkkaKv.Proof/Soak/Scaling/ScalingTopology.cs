@@ -6,7 +6,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Proof.Soak.Scaling;
 
-/// <summary>Three sentinels, a router, and data nodes without declared shards.</summary>
+/// <summary>The processes of the scaling test: three sentinels, a router, and data nodes whose configuration does not assign them to shards.</summary>
 internal sealed class ScalingTopology : IDisposable
 {
     private const int SentinelCount = 3;

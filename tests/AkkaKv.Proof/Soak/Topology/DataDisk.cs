@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace AkkaKv.Proof.Soak.Topology;
 
-/// <summary>A small file system in memory for the files of one process, which can be filled to the last byte without harm to anybody else.</summary>
+/// <summary>A small in-memory file system for one process's files. A test can fill it completely without affecting other processes.</summary>
 internal sealed class DataDisk : IDisposable
 {
     private const int SizeMb = 256;

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Proof.Soak.Topology;
 
-/// <summary>A process's own time of day, by libfaketime where it is installed. The monotonic clock stays true, as it does when a real clock is set.</summary>
+/// <summary>Gives one process an adjustable wall clock, using libfaketime if it is installed. The monotonic clock is unaffected, as it is when a real clock is set.</summary>
 /// <param name="file">Holds the clock skew; the process rereads it every second.</param>
 internal sealed class FakeClock(string file)
 {
@@ -13,7 +13,7 @@ internal sealed class FakeClock(string file)
     /// <summary>Whether libfaketime is available, so that a process's time of day can be changed.</summary>
     public static bool IsPossible => Library is not null && RuntimeInformation.IsOSPlatform(OSPlatform.Linux);
 
-    /// <summary>What a process needs in its environment to see this clock.</summary>
+    /// <summary>The environment variables that make a process use this fake clock.</summary>
     public IEnumerable<(string Name, string Value)> Environment =>
         [("LD_PRELOAD", Library!), ("FAKETIME_TIMESTAMP_FILE", file), ("FAKETIME_CACHE_DURATION", "1"), ("FAKETIME_DONT_FAKE_MONOTONIC", "1")];
 

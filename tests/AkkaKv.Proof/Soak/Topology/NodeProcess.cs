@@ -3,7 +3,7 @@ using AkkaKv.Server.Local;
 
 namespace AkkaKv.Proof.Soak.Topology;
 
-/// <summary>One process of the topology; the same name, port and state over all its restarts.</summary>
+/// <summary>One server process of the test cluster. It keeps its name, port and stored state across restarts.</summary>
 internal sealed class NodeProcess(PlannedProcess plan, IReadOnlyList<string> files, string logFile, DataDisk? disk, FakeClock? clock) : IDisposable
 {
     private Process? _process;

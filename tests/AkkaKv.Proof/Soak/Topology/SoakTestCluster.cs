@@ -14,7 +14,7 @@ internal sealed class SoakTestCluster : IDisposable
 
     private readonly List<LinkProxy> _proxies = [];
 
-    /// <summary>Writes the configuration into <paramref name="directory"/> and makes the proxies; nothing runs yet.</summary>
+    /// <summary>Writes the cluster's configuration into <paramref name="directory"/> and creates the network proxies, without starting any process.</summary>
     public SoakTestCluster(SoakOptions options, string directory)
     {
         int basePort = FreePorts.Block(2 * ProxyOffset);

@@ -6,7 +6,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Proof.Soak.Watching;
 
-/// <summary>Asks a process for INFO, without the proxies between.</summary>
+/// <summary>Sends INFO directly to a server process, bypassing the fault-injecting proxies.</summary>
 internal static class InfoFields
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(700);

@@ -8,7 +8,7 @@ internal sealed class MachineStallWatch : IDisposable
 {
     private const int PeriodMs = 50;
 
-    /// <summary>On a running machine, an idle thread never wakes up this late.</summary>
+    /// <summary>If an idle thread wakes up this much too late, the whole machine is assumed to have stalled.</summary>
     private const long LateMinUs = 1_000_000;
 
     private readonly RunClock _clock;
@@ -60,7 +60,7 @@ internal sealed class MachineStallWatch : IDisposable
     }
 }
 
-/// <summary>A time in which the machine did nothing.</summary>
+/// <summary>A period in which the whole machine was stalled.</summary>
 internal readonly record struct MachineStall(long FromUs, long ToUs)
 {
     /// <summary>The overlap of the stall with a period, in microseconds.</summary>

@@ -27,10 +27,10 @@ internal sealed class History(RunClock clock)
     /// <summary>The run's clock.</summary>
     public RunClock Clock => clock;
 
-    /// <summary>A number for a new connection.</summary>
+    /// <summary>Returns a unique number for a new client connection.</summary>
     public int NewConnection() => Interlocked.Increment(ref _connections);
 
-    /// <summary>Adds one operation that went by the named route.</summary>
+    /// <summary>Records one client operation, with the name of the route by which the client reached the server.</summary>
     public void Add(Operation operation, string route)
     {
         lock (_gate)
@@ -50,7 +50,7 @@ internal sealed class History(RunClock clock)
         }
     }
 
-    /// <summary>When writes that went by the named route were acknowledged, in their order; microseconds of the run's clock.</summary>
+    /// <summary>The acknowledgement times of the writes sent over the named client route, in order, in microseconds since the run began.</summary>
     public IReadOnlyList<long> AcknowledgedWrites(string route)
     {
         lock (_gate)

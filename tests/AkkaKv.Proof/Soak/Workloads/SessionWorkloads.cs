@@ -84,7 +84,7 @@ internal sealed class RestrictedUserWorkload : IWorkload
     }
 }
 
-/// <summary>Blocks for rare jobs, as a worker does. A nil reply before the timeout would stop such a worker.</summary>
+/// <summary>Waits with a blocking pop for jobs that rarely arrive, as a queue worker does. A nil reply before the timeout would stop such a worker.</summary>
 internal sealed class BlockingPopWorkload(string queue) : IWorkload
 {
     private const int Seconds = 3;
@@ -109,7 +109,7 @@ internal sealed class BlockingPopWorkload(string queue) : IWorkload
     }
 }
 
-/// <summary>Calls by its digest a script that it has loaded on the same connection.</summary>
+/// <summary>A workload that loads a script and then calls it with EVALSHA on the same connection.</summary>
 internal sealed class ScriptWorkload : IWorkload
 {
     private int _loadedOn;

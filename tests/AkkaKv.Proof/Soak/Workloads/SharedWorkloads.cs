@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Proof.Soak.Workloads;
 
-// Clients that work on several keys at once, or take what others have put there.
+// Workloads that change several keys at once, or consume elements that other clients added.
 
 /// <summary>
 /// Moves money between accounts in transactions and scripts, and counts the transfers in the same atomic step. The balances must always sum to zero.

@@ -49,10 +49,10 @@ internal sealed class WorkloadClient(IServerLocator route, IWorkload workload, H
     /// <summary>Performs one operation and records its outcome. Returns the reply, or null if there was none.</summary>
     /// <param name="key">The key that the operation reads or writes.</param>
     /// <param name="kind">The kind of operation to record.</param>
-    /// <param name="value">What is written or added; null where the reply is the value.</param>
+    /// <param name="value">The value that the operation writes or adds; null if the value to record comes from the reply.</param>
     /// <param name="requests">The operation's request, followed by any requests that must also be answered before it counts as acknowledged.</param>
     /// <param name="confirm">Decides from all replies whether the operation is acknowledged; if null, it is enough that none is an error.</param>
-    /// <param name="answer">The part of the first reply that is the value; null: all of it.</param>
+    /// <param name="answer">Extracts the value to record from the first reply. If null, the whole reply is the value.</param>
     public async Task<RespValue?> DoAsync(
         string key, OperationKind kind, string? value, string[][] requests, Func<RespValue[], bool>? confirm = null, Func<RespValue, RespValue>? answer = null)
     {

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups.Archives;
 
-/// <summary>A test of an archive on the tools' disk, with no server running.</summary>
+/// <summary>The base class for tests of a backup archive on the backup tools' simulated disk, with no server running.</summary>
 public abstract class ArchiveTest : BackupTest
 {
     private protected const string Root = "/archive";

@@ -67,7 +67,7 @@ internal abstract class BackupToolRun
 
     public virtual void Heal() => Faults.Heal();
 
-    /// <summary>Called when the source is healthy again: the tool must recover, too.</summary>
+    /// <summary>Called when the source cluster is healthy again, at which point the backup tool must also recover.</summary>
     public abstract void Recover();
 
     public void PauseClients() => (Ledger.IsPaused, _scratch.IsStopped) = (true, true);
@@ -123,7 +123,7 @@ internal abstract class BackupToolRun
 
     protected long TrueMsOf(long unixMs) => unixMs - Tool.UnixMs + Source.Queue.NowMs;
 
-    /// <summary>Slots may still be moving, and then a key can be missed or seen twice. So only a lasting difference counts.</summary>
+    /// <summary>Hash slots may still be moving, so a scan can miss a key or see it twice. Only a difference that persists is a failure.</summary>
     protected void ExpectEqualData(string what, TargetCluster target)
     {
         const int Attempts = 8;

@@ -100,7 +100,7 @@ internal sealed class CopyRun(ClusterSimulation source, BackupPlan plan, DataLos
         Await("cutover", () => _isCutOver);
         Ledger.IsPaused = true;
 
-        // The cutover repairs differences, which would hide a fault of the replay.
+        // The cutover repairs differences between source and target, which would hide a bug in replaying the source's commands.
         if (Tool.Log.Find(line => line.StartsWith("Source and target differ", StringComparison.Ordinal)
             && !line.Contains("functions", StringComparison.Ordinal)) is { } repair)
         {

@@ -18,7 +18,7 @@ internal sealed class FlushAndSwapClient(ClusterSimulation source, SimulationRan
 
     private string Value => $"{random.Between(0, 1_000_000)}";
 
-    /// <summary>SELECT is awaited: after a refused one a flush would hit the other clients' keys.</summary>
+    /// <summary>Wait for the reply to SELECT. If it were refused, a flush would delete the keys of other clients.</summary>
     public void Start() => source.Queue.AfterMs(random.Between(0, 150), () => _link.Call(["SELECT", Database], TimeoutMs, reply =>
     {
         if (IsStopped)

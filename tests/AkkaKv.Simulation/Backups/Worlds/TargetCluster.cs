@@ -50,7 +50,7 @@ internal sealed class TargetCluster
         World.MoveChecker.AwaitEnd();
     }
 
-    /// <summary>A node that stays in import-mode would expire no keys as a master. A shard without slots leaves that mode when it gets slots.</summary>
+    /// <summary>A node left in import-mode would not expire keys as a master. A shard that owns no hash slots leaves import-mode once it gets some.</summary>
     public void ExpectRelease(string what)
     {
         if (World.DataHosts.FirstOrDefault(node => ClusterData.TrySend(node, ["CONFIG", "GET", "import-mode"]) is [{ Items: [_, { Text: "yes" }] }]

@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Reference;
 
-/// <summary>Keys of one slot that one sequential client owns. Checks every reply about them against the reference.</summary>
+/// <summary>A group of keys in one hash slot that only one client uses. Every reply about these keys is checked against a reference command engine.</summary>
 internal sealed class KeyGroup : ICheckedKeys
 {
     private const int UnknownMax = 2;
@@ -52,7 +52,7 @@ internal sealed class KeyGroup : ICheckedKeys
         }
     }
 
-    /// <summary>Checks this group's part of a request; <paramref name="expected"/> is null if the reply says nothing about the part.</summary>
+    /// <summary>Checks the part of a request that concerns this group of keys. <paramref name="expected"/> is null if the reply reveals nothing about that part.</summary>
     public void CheckPart(RequestResult answer, Request part, RespValue? expected)
     {
         if (IsUnchecked || (answer.Outcome != RequestOutcome.Executed && !part.IsWrite))

@@ -2,7 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Simulation.Workloads.Reference;
 
-/// <summary>The keys of one group in the reference engine: runs a request on any state of them.</summary>
+/// <summary>Holds one group of keys in the reference command engine, and can run a request against any given state of those keys.</summary>
 internal sealed class ReferenceKeys(ReferenceEngine engine, IReadOnlyList<string> names)
 {
     private const int BytesPerWorkUnit = 4096;

@@ -88,7 +88,7 @@ internal static class ModuleWritePatterns
         "cms" => [Read(["CMS.QUERY", key, .. Items]), Read("CMS.INFO", key), Read("DUMP", key)],
         "topk" => [Read(["TOPK.COUNT", key, .. Items]), Read("TOPK.LIST", key, "WITHCOUNT"), Read("DUMP", key)],
 
-        // The rank of a value above all others is the number of observations.
+        // TDIGEST.RANK of a value larger than all others returns the t-digest's number of observations.
         "tdigest" => [Read("TDIGEST.RANK", key, "500", "2000"), Read("TDIGEST.QUANTILE", key, "0", "0.5", "0.9"), Read("DUMP", key)],
 
         // Reads only results that do not depend on the graph, which may be linked differently after a load.

@@ -2,7 +2,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>Keeps one session after the other alive by renewing its TTL. In the end it removes the TTL, or lets the session expire.</summary>
+/// <summary>A client that simulates login sessions, one at a time. It keeps each session key alive by renewing its TTL, and finally removes the TTL or lets the key expire.</summary>
 internal sealed class SessionClient(WorkloadContext context, SimulationRandom random, bool isField)
 {
     private readonly Client _client = new(context, random, "sessions");

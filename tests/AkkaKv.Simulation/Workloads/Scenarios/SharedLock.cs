@@ -11,7 +11,7 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
     private readonly string _key = context.NewTag() + ":lock";
     private readonly long _ttlMs = random.Pick(1000, 3000, 6000) + context.ClockMarginMs;
 
-    /// <summary>The last grant that was in force when it arrived, until its holder sends the release.</summary>
+    /// <summary>The last successful lock request whose lock had not expired when the reply arrived. It is cleared when the holder sends the release.</summary>
     private RequestResult? _holder;
 
     public IReadOnlyList<string> Keys => [_key];

@@ -11,9 +11,7 @@ internal sealed class DocumentVersion(long number, OrderedTimestamp sent)
 
     public static IReadOnlyList<string> Fruits { get; } = ["apple", "pear", "plum", "fig", "lime"];
 
-    /// <summary>
-    /// The FLOAT32 32.0, from which a vector's distance grows with <see cref="Position"/>. Requests are strings, so all bytes of vectors are ASCII.
-    /// </summary>
+    /// <summary>The bytes of the FLOAT32 value 32.0, used as the query vector. A document's distance from it grows with <see cref="Position"/>. Requests are strings, so all vector bytes must be ASCII.</summary>
     public static string Origin => "\0\0\0B";
 
     public long Number => number;

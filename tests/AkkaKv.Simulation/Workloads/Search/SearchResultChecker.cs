@@ -108,7 +108,7 @@ internal sealed class SearchResultChecker(
                 throw Violation($"document {number} is returned for {entry.Key}");
             }
 
-            // A search shows only committed writes, so later ones must find this one too.
+            // A search returns only committed writes, so every later search must also see this write.
             shown.Confirmed ??= now;
             rows.Add((name, shown));
         }
@@ -116,7 +116,7 @@ internal sealed class SearchResultChecker(
         return rows;
     }
 
-    /// <summary>The keys that match all the time, whether they change or not.</summary>
+    /// <summary>The keys that matched the query for its whole duration, even if their documents changed meanwhile.</summary>
     private IEnumerable<IndexedKey> Steady(Func<DocumentVersion, bool> isCounted) =>
         _keys.Values.Where(entry => !entry.States.MayBeMissing && entry.States.Versions.TrueForAll(version => matches(version) && isCounted(version)))
             .Select(entry => entry.Key);

@@ -81,7 +81,7 @@ internal sealed class EngineRestoreTarget : IReplayTarget
 
     public Task BroadcastAsync(OwnedArguments command, CancellationToken stop)
     {
-        // A real target may repeat the command.
+        // A real restore target may execute this command more than once.
         Write(0, command.View);
         Write(0, command.View);
         return Task.CompletedTask;

@@ -79,7 +79,7 @@ public sealed class PeerStreamTests : ReplayTest
                 return;
             }
 
-            // Valkey has another digest for fields that expire.
+            // Valkey computes a different digest for hash fields that have an expiry.
             Source.Node.Store.Clear();
             new RdbReader(new StoreLoader(Source.Node.Store)).Feed(Save());
             AssertTargetEqualsSource();

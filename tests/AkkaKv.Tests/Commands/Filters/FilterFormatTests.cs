@@ -8,14 +8,14 @@ using static AkkaKv.Tests.Commands.Filters.FilterTestHelpers;
 
 namespace AkkaKv.Tests.Commands.Filters;
 
-/// <summary>The forms in which filters are saved and loaded: the fields of RDB values, and chunks.</summary>
+/// <summary>Tests how Bloom and cuckoo filters are saved and loaded, both as RDB values and as SCANDUMP chunks.</summary>
 public sealed class FilterFormatTests : IDisposable
 {
     private const string Bloom = "MBbloom--";
     private const string Cuckoo = "MBbloomCF";
     private const int FooterLength = 10;
 
-    // The filters of the examples for SCANDUMP in Redis's documentation, which have "item1".
+    // The dumped filters from the SCANDUMP examples in Redis's documentation. They contain the item "item1".
     private static readonly object[] BloomFields = [1, 1, 5, 2, 10, 0.05, 5, BitConverter.UInt64BitsToDouble(0x4018f0de9ed4f74a), 64, 0,
         Bytes("0108008000042000"), 1];
     private static readonly object[] CuckooFields = [1, 4, 1, 0, 2, 20, 1, 4, Bytes("0000000007000000")];
@@ -59,7 +59,7 @@ public sealed class FilterFormatTests : IDisposable
         Assert.Equal(_node.DigestOf("f"), _node.DigestOf("again"));
     }
 
-    /// <summary>SMHasher's check: keys of 0 to 255 bytes with falling seeds, and then the hash of their hashes.</summary>
+    /// <summary>Runs SMHasher's verification: hash keys of 0 to 255 bytes with decreasing seeds, and then hash the concatenated results.</summary>
     [Fact]
     public void The_hash_functions_have_their_published_verification_values()
     {

@@ -34,7 +34,7 @@ internal static class FilterTestHelpers
         return chunks;
     }
 
-    /// <summary>Executes commands as those of the node's master. None may fail.</summary>
+    /// <summary>Executes commands as if they were replicated from the node's master, and asserts that none fails.</summary>
     public static void Replay(this TestNode replica, byte[] stream)
     {
         TestClient master = replica.Connect();

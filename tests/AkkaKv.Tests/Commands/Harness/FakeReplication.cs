@@ -71,7 +71,7 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
         return commands;
     }
 
-    /// <summary>The stream of the slots that are being moved to another shard.</summary>
+    /// <summary>The stream of writes to hash slots that are being moved to another shard.</summary>
     public SlotMoveStream? Moving { get; set; }
 
     public void Append(ReadOnlySpan<byte> bytes)

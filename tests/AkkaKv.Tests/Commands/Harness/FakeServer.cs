@@ -118,7 +118,7 @@ internal sealed class FakeServer : IServerControl
         return Refusal;
     }
 
-    /// <summary>Migrations that were begun; the test ends them.</summary>
+    /// <summary>The key migrations that the engine has started. The test completes them itself.</summary>
     public List<Migration> Migrations { get; } = [];
 
     /// <summary>Whether connections to other servers can be opened.</summary>

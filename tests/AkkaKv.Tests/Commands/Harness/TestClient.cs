@@ -59,7 +59,7 @@ internal sealed class TestClient : ISessionHost
             : throw new InvalidOperationException($"{string.Join(' ', arguments)} got {replies.Length} replies: {string.Join("; ", (object[])replies)}");
     }
 
-    /// <summary>As <see cref="Do"/>, the reply shown as text; see <see cref="RespValue.ToString"/>.</summary>
+    /// <summary>Sends a request like <see cref="Do"/>, and returns the reply formatted by <see cref="RespValue.ToString"/>.</summary>
     public string Ask(params string[] arguments) => Do(arguments).ToString();
 
     /// <summary>Sends a line split at its blanks and shows the reply; for requests whose arguments have no blanks.</summary>
@@ -75,7 +75,7 @@ internal sealed class TestClient : ISessionHost
         return Received();
     }
 
-    /// <summary>As <see cref="DoMany"/>, inside <see cref="FakeServer.WhileBusy"/>; blanks separate the arguments, and the replies are shown as text.</summary>
+    /// <summary>Sends a request like <see cref="DoMany"/> while a script is busy (inside <see cref="FakeServer.WhileBusy"/>). Spaces separate the arguments, and the replies are returned as text.</summary>
     public string[] LineWhileBusy(string line)
     {
         LastResult = _node.Engine.ExecuteWhileBusy(Session, Parse(line.Split(' ')), _node.NowMs);

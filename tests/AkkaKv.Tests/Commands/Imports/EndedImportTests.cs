@@ -4,7 +4,7 @@ using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Commands.Imports;
 
-/// <summary>Commands from the source can arrive long after their import has ended.</summary>
+/// <summary>Tests commands from a slot move's source that reach the target long after the move has ended.</summary>
 public sealed class EndedImportTests
 {
     private const string Ended = "(error) ERR The import of these slots has ended";

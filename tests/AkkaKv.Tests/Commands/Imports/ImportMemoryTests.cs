@@ -3,7 +3,7 @@ using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Commands.Imports;
 
-/// <summary>An import at a target with <c>maxmemory</c>.</summary>
+/// <summary>Tests moving hash slots to a target node that has a <c>maxmemory</c> limit.</summary>
 public sealed class ImportMemoryTests : IDisposable
 {
     private static readonly string Kilobyte = new('x', 1000);

@@ -139,7 +139,7 @@ public sealed class MovedKeyTests : IDisposable
             "XREADGROUP GROUP group me COUNT 2 STREAMS hello >");
         TestClient connection = _target.StartImport();
 
-        // Leave out the command that carries the count, as earlier releases do not send it.
+        // Leave out XGROUP SETID, which carries the consumer group's read count, because earlier releases do not send it.
         foreach (string command in _source.Propagated.Where(command => !command.StartsWith("XGROUP SETID", StringComparison.Ordinal)))
         {
             connection.Line(command);

@@ -182,7 +182,7 @@ public sealed class MigrationTests : IDisposable
     private void End(params string[] replies) =>
         _node.Engine.Events.EndMigration(Begun, new MigrationResult(replies, MigrationFailure.None), _node.NowMs);
 
-    /// <summary>The commands for the target, their arguments joined by blanks.</summary>
+    /// <summary>The commands that MIGRATE sends to the target server, each with its arguments joined by spaces.</summary>
     private string[] Sent()
     {
         byte[] bytes = Begun.Request.ToArray();

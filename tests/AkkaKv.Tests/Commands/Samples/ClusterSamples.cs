@@ -5,7 +5,7 @@ internal static class ClusterSamples
 {
     public static readonly CommandSample[] All =
     [
-        // Commands of Redis Cluster, whose mode is off in these samples.
+        // Sample requests for the Redis Cluster commands. They run with cluster mode disabled.
         new("asking", "ASKING", ReplyShape.Error),
         new("cluster|addslots", "CLUSTER ADDSLOTS 1", ReplyShape.Error),
         new("cluster|addslotsrange", "CLUSTER ADDSLOTSRANGE 1 2", ReplyShape.Error),

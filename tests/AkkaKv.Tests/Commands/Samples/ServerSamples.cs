@@ -6,7 +6,7 @@ internal static class ServerSamples
     /// <summary>The digest of the script <c>return(1)</c>.</summary>
     private const string ReturnOne = "930269f31393d0be681588b6ab08dccee7d6bb67";
 
-    /// <summary>Loads a library with the function f; tabs, because blanks divide arguments.</summary>
+    /// <summary>A sample request that loads a library with the function f. Its code uses tabs, because spaces separate a sample's arguments.</summary>
     private const string LoadLibrary =
         "FUNCTION LOAD #!lua\tname=lib\nredis.register_function{function_name='f',callback=function()return(1)end,flags={'no-writes'}}";
 

@@ -9,7 +9,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Commands.Sketches;
 
-/// <summary>Memory, snapshots and keys, for all three kinds of sketches.</summary>
+/// <summary>Tests memory use, snapshots and key commands for count-min sketches, top-k lists and t-digests.</summary>
 [Collection(AllocationCollection.Name)]
 public sealed class SketchLimitTests : IDisposable
 {

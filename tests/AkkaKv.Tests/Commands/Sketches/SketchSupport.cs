@@ -41,7 +41,7 @@ internal static class SketchSupport
     public static bool TryLoad(this TestNode node, string key, byte[] saved) =>
         DumpPayload.TryLoad([.. saved, 9, .. new byte[FooterSize - 1]], node.Store[0], Encoding.ASCII.GetBytes(key));
 
-    /// <summary>A value as Redis saves it, from fields that are integers, doubles or bytes.</summary>
+    /// <summary>Encodes a module value in Redis's RDB format, from fields that are integers, doubles or byte strings.</summary>
     public static byte[] ModuleValue(string module, params object[] fields) =>
     [
         RdbValueType.Module,

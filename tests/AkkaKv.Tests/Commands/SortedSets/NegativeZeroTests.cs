@@ -13,7 +13,7 @@ public sealed class NegativeZeroTests : IDisposable
     [Fact]
     public void A_compact_sorted_set_of_an_older_Redis_keeps_it()
     {
-        // DUMP of Redis 6.2: b -0, a 5.
+        // Redis 6.2's DUMP payload of a sorted set in which member b has the score -0 and member a the score 5.
         string payload = Encoding.Latin1.GetString(Convert.FromHexString("0c171700000014000000040000016203022d3004016103f6ff090029697f5a68fa6627"));
         Assert.Equal("OK", _node.Ask("RESTORE", "z", "0", payload));
         Assert.Equal("[\"b\", \"-0\", \"a\", \"5\"]", _node.Line("ZRANGE z 0 -1 WITHSCORES"));

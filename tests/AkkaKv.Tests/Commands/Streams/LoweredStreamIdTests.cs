@@ -4,7 +4,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Streams;
 
-/// <summary>XSETID can set the last id below deleted entries, so that a node's ids no longer ascend.</summary>
+/// <summary>XSETID can set a stream's last id below the ids of deleted entries, so the ids stored in one stream node may no longer be ascending.</summary>
 public sealed class LoweredStreamIdTests : IDisposable
 {
     private const int IdMax = 12;

@@ -5,7 +5,7 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace.Hashes;
 
-/// <summary>Hashes in two databases on guarded memory, with plain dictionaries as their model, and operations that change both.</summary>
+/// <summary>Applies the same operations to stored hashes in two databases and to plain dictionaries, so that they can be compared. The store's allocator detects misuse of freed memory.</summary>
 internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
 {
     private readonly Random _random = new(seed);

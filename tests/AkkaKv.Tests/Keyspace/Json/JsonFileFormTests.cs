@@ -5,7 +5,7 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Tests.Keyspace.Json;
 
-/// <summary>Documents in the forms of Redis's files and of DUMP. The payloads are written by hand from the description of these forms.</summary>
+/// <summary>Tests JSON documents in Redis's RDB and DUMP formats. The payloads are written by hand from the formats' description.</summary>
 public sealed class JsonFileFormTests : IDisposable
 {
     // The start of a JSON DUMP payload in hexadecimal: the module value type and the name "ReJSON-RL". The version follows.

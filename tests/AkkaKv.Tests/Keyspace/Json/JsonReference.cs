@@ -9,7 +9,7 @@ internal static class JsonReference
 {
     private static readonly JsonDocumentOptions Options = new() { MaxDepth = JsonLimits.DepthMax };
 
-    /// <summary>Parses a text on both sides, and writes ours again. Returns the first difference, or null.</summary>
+    /// <summary>Parses a JSON text with both our parser and System.Text.Json, and serialises our result again. Returns the first difference, or null.</summary>
     public static string? Compare(byte[] text, JsonParser parser, JsonWriter writer)
     {
         parser.Reset();
@@ -40,7 +40,7 @@ internal static class JsonReference
         return writer.Written.Length <= value.TextSize ? null : "longer than its text size";
     }
 
-    /// <summary>Whether two values have the same kinds, bits and order of members.</summary>
+    /// <summary>Whether two JSON values have the same types, bit-identical numbers and the same order of object members.</summary>
     public static bool AreEqual(JsonElement expected, JsonValue actual) => (expected.ValueKind, actual.Kind) switch
     {
         (JsonValueKind.Null, JsonKind.Null) => true,

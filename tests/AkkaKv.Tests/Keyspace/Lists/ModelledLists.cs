@@ -5,7 +5,7 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace.Lists;
 
-/// <summary>Lists in two databases on guarded memory, with plain lists as their model, and operations that change both.</summary>
+/// <summary>Applies the same operations to stored lists in two databases and to plain .NET lists, so that they can be compared. The store's allocator detects misuse of freed memory.</summary>
 internal sealed class ModelledLists(int seed, int lengthWanted) : IDisposable
 {
     private readonly Random _random = new(seed);

@@ -1,6 +1,6 @@
 namespace AkkaKv.Tests.Keyspace.SortedSets;
 
-/// <summary>The tree of large sorted sets against a plain sorted list, on guarded memory.</summary>
+/// <summary>Compares the tree behind large sorted sets with a plain sorted list, using an allocator that detects misuse of freed memory.</summary>
 public sealed class CountedTreeTests
 {
     [Theory]

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Tests.Keyspace.SortedSets;
 
-/// <summary>A sorted set on guarded memory, with a plain dictionary as its model, and operations that change both.</summary>
+/// <summary>Applies the same operations to a stored sorted set and to a plain dictionary, so that they can be compared. The store's allocator detects misuse of freed memory.</summary>
 internal sealed class ModelledSortedSet : IDisposable
 {
     private readonly Dictionary<string, double> _scores = [];

@@ -12,7 +12,7 @@ namespace AkkaKv.Tests.Keyspace.Stress;
 /// <summary>Reads what the store holds into ordinary collections.</summary>
 internal static class StoredValues
 {
-    /// <summary>The value of an entry, of the database or of a snapshot.</summary>
+    /// <summary>Reads the value of a key's entry, which may come from the live database or from a snapshot.</summary>
     public static ExpectedKeyValue Read(Database database, Entry entry)
     {
         var value = new ExpectedKeyValue(entry.Type) { ExpireAtMs = entry.ExpireAtMs };

@@ -5,7 +5,7 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace.Values;
 
-/// <summary>The same elements in a hash of a real redis-server, whose DUMP shows its listpack.</summary>
+/// <summary>Compares our listpack encoding with Redis's. The same elements are stored in a hash on a real redis-server, whose DUMP reveals its listpack.</summary>
 public sealed class ListpackInteropTests
 {
     private const string DumpAsHex =

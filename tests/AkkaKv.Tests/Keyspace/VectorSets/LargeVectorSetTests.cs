@@ -29,7 +29,7 @@ public sealed class LargeVectorSetTests
         Assert.Equal(Dump(set.Entry), Dump(source.Store[0].Find("hello"u8)));
         source.Line("PEXPIRE hello 100000");
 
-        // The set only claims its size, which spares the test the memory and the time.
+        // Fake the vector set's recorded size instead of filling it, to save the test memory and time.
         VectorSetRoot.Of(source.Store[0].Find("hello"u8).Block)->Bytes += 1L << 30;
         using var target = NodeOf("b", First, Begun);
         var connection = target.StartImport();

@@ -7,7 +7,7 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Tests.Keyspace.VectorSets;
 
-/// <summary>A store with one vector set under the key "set", and seeded vectors in clusters for it.</summary>
+/// <summary>A test store with one vector set under the key "set", and a seeded generator of clustered vectors to fill it.</summary>
 internal sealed class SampleVectorSet : IDisposable
 {
     private readonly float[][] _centres;
@@ -45,7 +45,7 @@ internal sealed class SampleVectorSet : IDisposable
         }
     }
 
-    /// <summary>The share of the ten nearest elements that searches find.</summary>
+    /// <summary>The recall of vector searches: the fraction of the ten true nearest elements that they find.</summary>
     public double Recall(int ef, IAttributeFilter? filter = null)
     {
         const int queries = 100;
@@ -64,7 +64,7 @@ internal sealed class SampleVectorSet : IDisposable
         return found / (10.0 * queries);
     }
 
-    /// <summary>Checks that every link goes both ways with the right distance, and returns how many elements layer 0 connects with the entry.</summary>
+    /// <summary>Checks that every link in the HNSW graph is bidirectional and has the right distance. Returns how many elements are reachable from the entry point on layer 0.</summary>
     public unsafe int CheckGraph()
     {
         var graph = &VectorSetRoot.Of(Entry.Block)->Graph;

@@ -3,7 +3,7 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
-/// <summary>Framing of commands in a file.</summary>
+/// <summary>Tests how an append-only file is split into commands.</summary>
 public sealed class AofCommandScannerTests
 {
     private const string Set = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$5\r\nvalue\r\n";

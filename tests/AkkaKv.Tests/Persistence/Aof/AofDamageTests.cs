@@ -10,7 +10,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
-/// <summary>Increments that the real writer has written, damaged or cut short, and then replayed.</summary>
+/// <summary>Tests replaying incremental AOF files that the real writer produced and that were then damaged or truncated.</summary>
 public sealed class AofDamageTests : IDisposable
 {
     private const int SectorLength = 512;

@@ -143,7 +143,7 @@ public sealed class AofDirectoryTests : IDisposable
     {
         public override void Move(string source, string target, bool overwrite)
         {
-            // Only the manifest and the increments are renamed by the directory itself.
+            // The class that manages the AOF directory renames only the manifest and the incremental files itself.
             var fault = RenameFault.None;
             if (!target.EndsWith(".rdb", StringComparison.Ordinal))
             {

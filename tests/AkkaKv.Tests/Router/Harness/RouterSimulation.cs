@@ -89,7 +89,7 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
         _masters.ForEach(master => Assert.Equal("OK", master.Ask(line)));
     }
 
-    /// <summary>A shard gets another master, without data. The former one stays as it is. Returns the new one.</summary>
+    /// <summary>Gives a shard a new, empty master and returns it. The former master is left unchanged.</summary>
     public TestMaster Replace(int shard = 0, bool? isTrusted = null, Action<TestMaster>? prepare = null, long passMs = 100)
     {
         var next = _masters[shard] = AddNode(_masters[shard].Shard, isTrusted ?? _isTrusted);
@@ -126,7 +126,7 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
         TellRouter();
     }
 
-    /// <summary>Completes the move, without its keys. Only the masters are notified.</summary>
+    /// <summary>Completes a slot move without transferring the keys, and notifies only the masters.</summary>
     public void CompleteMove()
     {
         Map = Map.Complete($"m{_moves}")!;
@@ -143,7 +143,7 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
         Pass(100);
     }
 
-    /// <summary>Completes the move, without its keys. Only the router is notified.</summary>
+    /// <summary>Completes a slot move without transferring the keys, and notifies only the router.</summary>
     public void CompleteMoveAtRouter()
     {
         Map = Map.Complete($"m{_moves}")!;

@@ -50,7 +50,7 @@ internal sealed class TestMaster : IDisposable
         Node.Engine.Events.RoleChanged(Node.NowMs);
     }
 
-    /// <summary>Ends all of the master's connections, after the first bytes of the replies that each has held.</summary>
+    /// <summary>Closes all of the master's connections, after delivering only the first bytes of the replies that each was holding back.</summary>
     public void DropConnections(int afterBytes = 0)
     {
         _links.ForEach(link => link.Drop(afterBytes));

@@ -5,7 +5,7 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Tests.Search.Aggregation;
 
-/// <summary>WITHCURSOR and FT.CURSOR.</summary>
+/// <summary>Tests aggregation cursors: the WITHCURSOR option and the FT.CURSOR command.</summary>
 public sealed class CursorTableTests : IDisposable
 {
     private readonly AggregationFixture _index = new("SCHEMA n NUMERIC");

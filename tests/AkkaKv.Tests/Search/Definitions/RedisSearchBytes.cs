@@ -11,7 +11,7 @@ internal static class RedisSearchBytes
     /// <summary>The flags of a search index that keeps offsets, fields and frequencies.</summary>
     public const int UsualFlags = 0x53;
 
-    /// <summary>Encodes module data that belong to no key. Strings get a terminating zero; byte arrays do not.</summary>
+    /// <summary>Encodes a module's auxiliary RDB data, which belong to no key. Strings get a terminating zero, and byte arrays do not.</summary>
     public static byte[] ModuleData(string type, int version, params object[] fields) => [247, .. Id(type, version), 2, 1, .. Encode(fields), 0];
 
     public static byte[] ModuleKey(string key, string type, params object[] fields) => [7, .. Text(key), .. Id(type, 1), .. Encode(fields), 0];

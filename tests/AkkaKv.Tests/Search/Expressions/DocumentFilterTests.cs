@@ -5,7 +5,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Search.Expressions;
 
-/// <summary>FT.CREATE's FILTER.</summary>
+/// <summary>Tests the FILTER option of FT.CREATE.</summary>
 public sealed class DocumentFilterTests : IDisposable
 {
     private readonly TestNode _node = new();

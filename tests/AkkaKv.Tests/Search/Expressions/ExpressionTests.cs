@@ -123,7 +123,7 @@ public sealed class ExpressionTests
     [Fact]
     public void Strings_cannot_grow_without_bound()
     {
-        // Each conversion becomes 24 bytes.
+        // Each %c in the format string expands to 24 bytes.
         string dates = $"timefmt(0, '{string.Concat(Enumerable.Repeat("%c", 20_000))}')";
 
         Assert.Equal("480000", Evaluate($"strlen({dates})"));

@@ -25,7 +25,7 @@ public sealed class MatchingCostTests(MatchingCostTests.ManyDocuments many) : IC
     [InlineData("@n:[10 (20] @v:[VECTOR_RANGE 1000 $v]", 10)]
     public void Only_the_most_selective_condition_is_read(string query, int matches)
     {
-        // A query asks for the slot of each document that it looks at.
+        // Count the visited documents through the hash slot filter, which a query calls for each document that it examines.
         int visits = 0;
         var scope = new QueryScope { NowMs = 0, Reply = Store.Scope.Reply, Slots = _ => ++visits > 0 };
 

@@ -4,7 +4,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Tests.Search.Language;
 
-/// <summary>Requests and definitions from words with spaces between them.</summary>
+/// <summary>Builds search requests and index definitions from space-separated text.</summary>
 internal static class Requests
 {
     public static Arguments Of(string words) => new OwnedArguments([.. words.Split(' ').Select(Encoding.UTF8.GetBytes)]).View;

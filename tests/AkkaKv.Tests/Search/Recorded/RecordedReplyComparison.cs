@@ -121,8 +121,8 @@ internal static class RecordedReplyComparison
                 && Math.Abs(a - b) <= DistanceTolerance * Math.Max(1, Math.Abs(a)));
     }
 
-    /// <param name="Head">The key, the score and the sort key.</param>
-    /// <param name="Fields">Pairs of a name and a value, by name.</param>
+    /// <param name="Head">The search result's key, score and sort key, as one text.</param>
+    /// <param name="Fields">The search result's fields as name-value pairs, sorted by name.</param>
     private sealed record ComparedResultRow(string Head, RecordedReply[][] Fields)
     {
         public bool Matches(ComparedResultRow other) =>

@@ -10,9 +10,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Search.Searching;
 
-/// <summary>
-/// An index beside a node's own, whose queries the test runs step by step. Blanks separate arguments, and a tilde stands for a blank inside one.
-/// </summary>
+/// <summary>A search index, separate from the node's own indexes, whose queries the test runs step by step. Spaces separate arguments, and a tilde stands for a space inside an argument.</summary>
 internal sealed class StepwiseQueryFixture : IDisposable
 {
     private readonly TestNode _node = new();

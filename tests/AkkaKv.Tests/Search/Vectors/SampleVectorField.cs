@@ -6,7 +6,7 @@ using AkkaKv.Search.Vectors;
 
 namespace AkkaKv.Tests.Search.Vectors;
 
-/// <summary>A vector index with a heap of its own, seeded vectors in clusters for it, and a plain record of which documents have one.</summary>
+/// <summary>A vector index for tests, with its own memory heap and a seeded generator of clustered vectors. It also tracks which documents have a vector.</summary>
 internal sealed class SampleVectorField : IDisposable
 {
     private readonly double[][] _centres;
@@ -103,7 +103,7 @@ internal sealed class SampleVectorField : IDisposable
     public IEnumerable<VectorHit> Scan(VectorQuery query) =>
         Documents.Select(document => new VectorHit(document, query.DistanceTo(document))).OrderBy(hit => hit.Distance).ThenByDescending(hit => hit.Document);
 
-    /// <summary>The share of the ten nearest documents that searches find.</summary>
+    /// <summary>The recall of vector searches: the fraction of the ten true nearest documents that they find.</summary>
     public double Recall(int ef, Func<int, bool>? filter = null) => Enumerable.Range(0, 40).Average(_ =>
     {
         var query = Query();

@@ -44,7 +44,7 @@ internal sealed class RedisSentinelTestDriver
         return this;
     }
 
-    /// <summary>Nothing answers at the master any more, long enough to count as down.</summary>
+    /// <summary>Makes the master stop answering for long enough to be considered down.</summary>
     public void MasterFallsSilent()
     {
         _masterIsSilent = true;
