@@ -8,10 +8,10 @@ internal sealed class SettingLocations(IDisk disk)
     /// <summary>The location of each setting and section, by path.</summary>
     public Dictionary<string, string> Lines { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The unquoted values that run into a comment without a space.</summary>
+    /// <summary>The unquoted HOCON values that are directly followed by a comment marker, with no space before the marker.</summary>
     public List<(string Path, string Where)> CutByComment { get; } = [];
 
-    /// <summary>Adds the locations in a text that the parser has accepted.</summary>
+    /// <summary>Records the file and line of each setting in a HOCON text. The text must already have been parsed without errors.</summary>
     public void Locate(string file, string text, string prefix = "")
     {
         var cut = HoconLocator.Locate(text, (path, line) => Add(Join(prefix, path), $"{file}:{line}"), (at, name) =>

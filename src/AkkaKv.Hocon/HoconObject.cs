@@ -40,7 +40,7 @@ public class HoconObject : IHoconElement, IMightBeAHoconObject
         return value;
     }
 
-    /// <summary>Takes over the fields of <paramref name="other"/>, as if they were written below this object's own.</summary>
+    /// <summary>Merges the fields of <paramref name="other"/> into this object, as if they came after this object's own fields in the HOCON text.</summary>
     public void Merge(HoconObject other)
     {
         foreach (var (key, value) in other.Items)

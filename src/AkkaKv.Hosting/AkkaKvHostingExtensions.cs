@@ -7,7 +7,7 @@ using Microsoft.Extensions.Options;
 
 namespace AkkaKv.Hosting;
 
-/// <summary>A node as a part of an application on the Generic Host.</summary>
+/// <summary>Extension methods that run an embedded node as part of a .NET Generic Host application.</summary>
 public static class AkkaKvHostingExtensions
 {
     /// <summary>

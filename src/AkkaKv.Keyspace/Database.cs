@@ -102,7 +102,7 @@ public sealed class Database
         return new Entry(table.Find(key, table.Hash(key)));
     }
 
-    /// <summary>Sets a key to a string value, replacing any value, with an expiry or <see cref="NoExpiry"/>. An existing key keeps its access clock.</summary>
+    /// <summary>Sets a key to a string value, replacing any value, with an expiry or <see cref="NoExpiry"/>. An existing key keeps its LRU or LFU eviction data.</summary>
     /// <exception cref="ArgumentOutOfRangeException">Key or value is longer than <see cref="MaxLength"/>.</exception>
     public Entry SetString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
@@ -162,10 +162,7 @@ public sealed class Database
         return new Entry(slot);
     }
 
-    /// <summary>
-    /// Like <see cref="SetString"/>, without a second lookup, for a key that was just found and keeps its expiry. Returns false and changes nothing unless the
-    /// key's string is stored inside the key's memory block and the new value has a suitable size for that block. Entries stay valid.
-    /// </summary>
+    /// <summary>Overwrites the string of a key that was just looked up, keeping its expiry and avoiding the second lookup of <see cref="SetString"/>. Returns false and changes nothing unless the old string is stored inside the key's memory block and the new one has a suitable size for that block. Entries returned earlier stay valid.</summary>
     public bool TryOverwriteString(Entry entry, ReadOnlySpan<byte> value)
     {
         var block = entry.Block;
@@ -407,9 +404,7 @@ public sealed class Database
         return Table.IsResizing;
     }
 
-    /// <summary>
-    /// Incrementally moves keys out of sparse pages, so that the pages can be returned to the system. Returns whether a pass over all keys is complete.
-    /// </summary>
+    /// <summary>Incrementally moves keys out of mostly empty memory pages, so that the pages can be returned to the system. Returns whether a pass over all keys is complete.</summary>
     /// <param name="budget">
     /// Roughly how many keys, fields and members to examine; reduced by the work done. 1,000 take up to a few hundred microseconds.
     /// </param>
@@ -428,7 +423,7 @@ public sealed class Database
     /// <param name="key">The key to add.</param>
     /// <param name="type">The value's type.</param>
     /// <param name="layout">The value's memory layout.</param>
-    /// <param name="content">The value's bytes: a packed encoding, or the root of a structure.</param>
+    /// <param name="content">The bytes to store with the key: either the whole value in a compact encoding, or the header of a larger data structure.</param>
     internal ValueLocation Create(ReadOnlySpan<byte> key, DataType type, ValueLayout layout, ReadOnlySpan<byte> content)
     {
         CheckLength(key.Length);

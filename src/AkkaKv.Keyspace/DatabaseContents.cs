@@ -37,7 +37,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
 
     public KeyHasher Hasher { get; }
 
-    /// <summary>The encoding limits of the owning store.</summary>
+    /// <summary>The owning store's size limits up to which collections keep a compact encoding such as listpack.</summary>
     public EncodingLimits Limits { get; set; }
 
     public NativeHeap Heap { get; }
@@ -143,7 +143,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
         }
     }
 
-    /// <summary>Removes an entry from the indexes of expiring fields and producers. Call before the entry is removed or renamed.</summary>
+    /// <summary>Removes a key from the expiry indexes for hash fields and for the deduplication ids of idempotent XADD. Call this before the key is removed or renamed.</summary>
     public void ForgetExpiringFields(EntryBlock entry)
     {
         if (entry.HasExpiringFields)

@@ -55,7 +55,7 @@ public sealed unsafe class ElementPrefetch
         _count = 0;
     }
 
-    /// <summary>Prefetches the elements that a random selection with these random numbers would pick from the value as it is now.</summary>
+    /// <summary>Prefetches into the CPU cache the elements that a command such as SRANDMEMBER would pick from the collection, given these random numbers and the collection's current content.</summary>
     public static void LoadRandom(Database database, Entry entry, ReadOnlySpan<ulong> draws)
     {
         var table = TableOf(database, entry);

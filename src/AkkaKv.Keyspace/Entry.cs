@@ -88,7 +88,7 @@ public readonly unsafe struct Entry
 
     internal EntryBlock Block => _block;
 
-    /// <summary>The entry's slot in the hash table; empty if the entry was not found through the table.</summary>
+    /// <summary>The position in the database's hash table that points to this entry; empty if the entry was not found through the table.</summary>
     internal Slot Slot => _slot;
 
     /// <summary>

@@ -36,7 +36,7 @@ internal readonly unsafe struct EntryBlock
     private const byte ExpirySpaceFlag = 1;
     private const byte WideFlag = 2;
 
-    // The flag masks below include the Wide flag, because in the short form of an entry's header the same bits hold the block's size.
+    // An entry's header has a short and a wide form. Each flag mask below includes the Wide flag, because the short form uses the same bits for the size of the entry's memory block.
     private const byte LongKeyFlags = WideFlag | 4;
     private const byte OutlinedFlags = WideFlag | 8;
     private const byte NarrowSizeMask = 0xFC;
@@ -64,7 +64,7 @@ internal readonly unsafe struct EntryBlock
     /// <summary>The memory layout of a non-string value.</summary>
     public ValueLayout Layout => Type == DataType.String ? ValueLayout.Packed : (ValueLayout)(*_block >> 4);
 
-    /// <summary>Whether the value is a large data structure: the entry holds only its root, which points to further memory blocks.</summary>
+    /// <summary>Whether the value is a large data structure that spans several memory blocks. The entry then holds only the structure's header, which points to those blocks.</summary>
     public bool IsStructured => (*_block & ((int)ValueLayout.Structured << 4)) != 0 && Type != DataType.String;
 
     /// <summary>Whether the value is a hash with at least one expiring field.</summary>
@@ -155,7 +155,7 @@ internal readonly unsafe struct EntryBlock
         get => IsWide ? WideValueCapacity : _block + NarrowSize - (Tail + _block[7]);
     }
 
-    /// <summary>Bytes of native memory that the entry takes, excluding the blocks that a structure's root points to.</summary>
+    /// <summary>The bytes of native memory that the entry takes. For a large collection, this excludes the separate memory blocks that hold its elements.</summary>
     public long Cost
     {
         get
@@ -196,10 +196,7 @@ internal readonly unsafe struct EntryBlock
         ? LargeBlock.Of(WideValueAddress)->Capacity
         : _block + NativeHeap.CapacityOf(_block, _block[2]) - WideKeyEnd;
 
-    /// <summary>
-    /// Allocates an entry with the key, room for <paramref name="valueCapacity"/> bytes of value, and undefined content of length
-    /// <paramref name="valueLength"/>. If that exceeds a slab block, a value larger than a pointer is stored in a separate large block.
-    /// </summary>
+    /// <summary>Allocates an entry with the key, room for <paramref name="valueCapacity"/> bytes of value, and undefined content of length <paramref name="valueLength"/>. If the entry would exceed the slab allocator's largest block size, a value larger than a pointer is stored in a separate allocation.</summary>
     public static EntryBlock Create(
         NativeHeap heap, ReadOnlySpan<byte> key, int valueLength, long valueCapacity, bool expirySpace)
     {
@@ -255,14 +252,14 @@ internal readonly unsafe struct EntryBlock
     /// <summary>Sets the type and layout of a non-string value. A new entry starts as a string.</summary>
     public void SetTypeAndLayout(DataType type, ValueLayout layout) => *_block = (byte)((byte)type | ((byte)layout << 4));
 
-    /// <summary>Copies the type, encoding and access clock from another entry.</summary>
+    /// <summary>Copies the data type, the encoding and the LRU or LFU eviction data from another entry.</summary>
     public void CopyMetadataFrom(EntryBlock other)
     {
         *_block = *other._block;
         *(uint*)(_block + 4) = (*(uint*)(_block + 4) & ~ClockMask) | other.AccessClock;
     }
 
-    /// <summary>Frees the entry's block and its value's bytes, but not the blocks that a structure's root points to.</summary>
+    /// <summary>Frees the entry's memory block and its value's bytes. For a large collection, the separate blocks that hold its elements are not freed.</summary>
     public void FreeBlocks(NativeHeap heap)
     {
         if (IsOutlined)

@@ -20,7 +20,7 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
 
     private const int LineEndLength = 2;
 
-    /// <summary>The most bytes written during one <see cref="Pin"/>.</summary>
+    /// <summary>The most bytes that a caller writes into the buffer after one call to <see cref="Pin"/>.</summary>
     private const int PopulatedAtOnce = 256 * 1024;
 
     private readonly MemorySource _source;

@@ -97,7 +97,7 @@ public sealed class Store : IDisposable
     /// </summary>
     public long UsedMemory => _heaps.UsedBytes;
 
-    /// <summary>The <see cref="Entry.AccessClock"/> of new keys. The store's owner keeps it up to date.</summary>
+    /// <summary>The initial LRU or LFU eviction data (<see cref="Entry.AccessClock"/>) of new keys. The store's owner keeps it up to date.</summary>
     public uint NewEntryClock
     {
         get => _heaps.NewEntryClock;
@@ -254,10 +254,7 @@ public sealed class Store : IDisposable
     /// Begins a point-in-time snapshot of all databases, in a time that does not depend on their size. Returns null if <see cref="StoreSnapshot.CountMax"/>
     /// snapshots are already running.
     /// </summary>
-    /// <param name="inParts">
-    /// Whether hashes, sets and sorted sets of more than some hundred elements are visited element by element: then neither visiting nor changing one takes
-    /// long.
-    /// </param>
+    /// <param name="inParts">Whether the snapshot visits hashes, sets and sorted sets with more than a few hundred elements incrementally. If so, neither visiting nor changing such a value causes a long pause.</param>
     public StoreSnapshot? TryBeginSnapshot(bool inParts = false)
     {
         foreach (var database in _databases)

@@ -12,7 +12,7 @@ namespace AkkaKv.Configuration.State;
 /// the last one.
 /// </summary>
 /// <param name="Folder">The directory's name.</param>
-/// <param name="Address">HOST-PORT of the unnamed process that used it last; null: it belongs to the process that is named like the directory.</param>
+/// <param name="Address">The HOST-PORT address of the unnamed process that last used the directory. It is null if the directory belongs to a named process, whose name is then the directory's name.</param>
 internal sealed partial record NodeDirectoryInfo(string Folder, string? Address)
 {
     private const string FileName = "address.json";

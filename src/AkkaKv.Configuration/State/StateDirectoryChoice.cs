@@ -14,7 +14,7 @@ namespace AkkaKv.Configuration.State;
 /// <param name="Before">The address of the process that last used the directory, if that address was different.</param>
 internal sealed record StateDirectoryChoice(string Folder, string? Before = null)
 {
-    /// <summary>Whether the directory was last used with another port. That process may be about to start, too.</summary>
+    /// <summary>Whether the directory was last used by a process with another port. If so, the directory's former user may be about to start as well.</summary>
     public bool HasOtherPort(NodeSettings settings) => Before is not null && NodeDirectoryInfo.PortOf(Before) != NodeDirectoryInfo.PortOf(settings.Name);
 
     /// <summary>Chooses the directory for a process, without changing anything on the disk.</summary>
@@ -49,7 +49,7 @@ internal sealed record StateDirectoryChoice(string Folder, string? Before = null
         settings.AutoShards is null
         && (home.Port == NodeDirectoryInfo.PortOf(settings.Name) || (settings.Replication.ReplicaOf is null && !settings.Cluster.Enabled));
 
-    /// <summary>The directory named after the address, with a number appended if a process with another address now uses that one.</summary>
+    /// <summary>Returns a directory name made from the process's address. A number is appended if a process with another address already uses the directory of that name.</summary>
     private static string FreeFolder(NodeSettings settings, IReadOnlyList<NodeDirectoryInfo> homes)
     {
         var folder = settings.Name;

@@ -143,7 +143,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     /// <summary>Fills the span with expired entries, roughly in expiry order, and returns how many it found.</summary>
     public int CollectExpired(long nowMs, Span<EntryBlock> expired)
     {
-        // No descendant of an unexpired node has expired. The output serves as the queue of a breadth-first walk.
+        // Walk the min-heap breadth-first, using the output span as the queue. The walk stops at unexpired nodes, because none of their descendants can have expired.
         var found = 0;
         if (Count > 0 && expired.Length > 0 && nowMs > At(0)->ExpireAtMs)
         {

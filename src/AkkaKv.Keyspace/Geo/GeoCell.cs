@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Geo;
 /// <param name="Step">The number of bits per coordinate; 0 means no cell.</param>
 public readonly record struct GeoCell(ulong Bits, int Step)
 {
-    /// <summary>Bits of each coordinate in a score.</summary>
+    /// <summary>The number of bits per coordinate in the geohash that is stored as a member's sorted set score.</summary>
     public const int MaxStep = 26;
 
     /// <summary>The greatest latitude that can be stored: that of a square Mercator map (EPSG:900913).</summary>
@@ -41,7 +41,7 @@ public readonly record struct GeoCell(ulong Bits, int Step)
         return new GeoCell(Spread((uint)latitude) | (Spread((uint)longitude) << 1), step);
     }
 
-    /// <summary>The cell whose bits are a member's score. Any score is accepted.</summary>
+    /// <summary>Returns the geohash cell that a member's sorted set score encodes. Any score is accepted.</summary>
     public static GeoCell OfScore(double score) => new(ToBits(score), MaxStep);
 
     /// <summary>The cell's bounding box.</summary>

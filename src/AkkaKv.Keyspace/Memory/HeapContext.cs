@@ -17,7 +17,7 @@ internal sealed class HeapContext(MemorySource source, MemoryReserve? reserve = 
     /// </summary>
     public long ReclaimCount { get; set; }
 
-    /// <summary>The access clock that new entries begin with.</summary>
+    /// <summary>The initial LRU or LFU eviction data of newly created keys.</summary>
     public uint NewEntryClock { get; set; }
 
     /// <summary>A received large value whose buffer the store may take over; see <see cref="Store.Offered"/>.</summary>
@@ -29,7 +29,7 @@ internal sealed class HeapContext(MemorySource source, MemoryReserve? reserve = 
     /// </summary>
     public Action<DetachedMemory>? FreesElsewhere => freesElsewhere;
 
-    /// <summary>Returns an unused chunk to the system.</summary>
+    /// <summary>Returns an unused chunk of memory pages to the operating system.</summary>
     public unsafe void UnmapChunk(byte* chunk)
     {
         if (FreesElsewhere is { } free)

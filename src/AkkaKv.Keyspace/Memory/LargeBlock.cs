@@ -13,7 +13,7 @@ internal unsafe struct LargeBlock
     /// <summary>Size of the header; keeps the content at malloc's 16-byte alignment.</summary>
     public const int HeaderSize = 32;
 
-    /// <summary>From this size malloc maps a block of its own, in whole pages; see <see cref="SystemMemory"/>.</summary>
+    /// <summary>The allocation size from which malloc gives each block its own memory mapping, rounded up to whole pages; see <see cref="SystemMemory"/>.</summary>
     public const int MappedFrom = 128 * 1024;
     private const long SystemPageSize = 4096;
 
@@ -41,11 +41,11 @@ internal unsafe struct LargeBlock
             : (size + 15) & -16;
     }
 
-    /// <summary>Allocates an unlinked block with undefined content.</summary>
+    /// <summary>Allocates a large memory block with undefined content. The block is not yet in any heap's list of blocks.</summary>
     /// <exception cref="OutOfMemoryException">The system has no more memory.</exception>
     public static LargeBlock* Create(long capacity, MemorySource source) => Create(capacity, source, out _);
 
-    /// <summary>Allocates an unlinked block. <paramref name="isFresh"/> means that its pages may not be backed by physical memory yet.</summary>
+    /// <summary>Allocates a large memory block that is not yet in any heap's list of blocks. <paramref name="isFresh"/> means that its pages may not be backed by physical memory yet.</summary>
     public static LargeBlock* Create(long capacity, MemorySource source, out bool isFresh)
     {
         Debug.Assert(capacity > 0);
@@ -67,7 +67,7 @@ internal unsafe struct LargeBlock
     /// <summary>Whether a reader holds the block, so that it must not change. Once false, it stays false until the owner shares the block again.</summary>
     public static bool IsShared(LargeBlock* block) => Volatile.Read(ref block->_others) != 0;
 
-    /// <summary>Releases one reference to an unlinked block, and frees the block if it was the last.</summary>
+    /// <summary>Releases one reference to a large memory block that is in no heap's list, and frees the block if that was the last reference.</summary>
     public static void Free(LargeBlock* block, MemorySource source)
     {
         if (IsShared(block) && Interlocked.Decrement(ref block->_others) >= 0)
@@ -86,7 +86,7 @@ internal unsafe struct LargeBlock
         }
     }
 
-    /// <summary>Changes the capacity of an unlinked block, keeping the content that fits. Returns the new address.</summary>
+    /// <summary>Changes the capacity of a large memory block that is in no heap's list, keeping the content that fits. Returns the new address.</summary>
     /// <exception cref="OutOfMemoryException">The system has no more memory; the block is as it was.</exception>
     public static LargeBlock* Resize(LargeBlock* block, long capacity, MemorySource source)
     {

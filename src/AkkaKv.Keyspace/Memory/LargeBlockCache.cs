@@ -17,7 +17,7 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
     /// <summary>The most bytes that the cache holds.</summary>
     private const nuint BytesMax = 64 * 1024 * 1024;
 
-    /// <summary>Block sizes are a power of two plus zero to seven eighths of it.</summary>
+    /// <summary>Cached block sizes are rounded to eight evenly spaced steps between one power of two and the next.</summary>
     private const int StepsPerPower = 8;
 
     private readonly Lock _gate = new();
@@ -39,7 +39,7 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
         return (size + step - 1) & ~(step - 1);
     }
 
-    /// <summary>Takes a cached block of a rounded size, with undefined content; null if there is none.</summary>
+    /// <summary>Takes a memory block with undefined content from the cache, or returns null if there is none of that size. The size must already be rounded to one of the cache's block sizes.</summary>
     public byte* Take(nuint size)
     {
         if (size is < SizeMin or > SizeMax || _bytes == 0)
@@ -60,7 +60,7 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
         }
     }
 
-    /// <summary>Caches a freed block of a rounded size; false if it is not cached.</summary>
+    /// <summary>Puts a freed memory block into the cache, and returns false if the cache does not keep it. The size must already be rounded to one of the cache's block sizes.</summary>
     public bool TryPut(byte* block, nuint size)
     {
         if (size is < SizeMin or > SizeMax)

@@ -11,7 +11,7 @@ internal sealed unsafe class MemoryReserve(MemorySource source) : IDisposable
     private readonly Stack<nint> _chunks = new(Chunks);
     private bool _isStarted;
 
-    /// <summary>Tries to refill the memory reserve, and returns whether a chunk is still missing.</summary>
+    /// <summary>Tries to refill the emergency memory reserve, and returns true if the reserve is still not full.</summary>
     public bool IsDepleted
     {
         get

@@ -105,7 +105,7 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
         var released = 0L;
         for (var chunk = _available; chunk != null && released < pages && IdlePages > 0; chunk = chunk.Next)
         {
-            // Adjacent pages are released together: one call for each run of set bits.
+            // Release adjacent free pages with one system call. Each run of set bits in the page mask is one such range.
             for (var idle = chunk.FreePages & chunk.BackedPages; idle != 0 && released < pages;)
             {
                 var first = BitOperations.TrailingZeroCount(idle);

@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Memory;
 /// </summary>
 internal sealed unsafe class PartiallyFilledPages
 {
-    /// <summary>Number of fullness bands in each size class.</summary>
+    /// <summary>The number of fullness ranges (bands) into which the slab pages of each size class are sorted.</summary>
     public const int Bands = 8;
 
     private readonly nint[] _heads = new nint[SizeClasses.Count * Bands];

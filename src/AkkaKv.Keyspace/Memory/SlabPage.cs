@@ -74,7 +74,7 @@ internal unsafe struct SlabPage
         return (byte*)Unsafe.AsPointer(ref this) + HeaderSize + (_untouched++ * (nuint)_blockSize);
     }
 
-    /// <summary>Sets the fullness band from the number of blocks in use.</summary>
+    /// <summary>Recomputes the slab page's fullness level (its band) from the number of blocks in use.</summary>
     public void EnterBand()
     {
         Band = (byte)(_used * PartiallyFilledPages.Bands / (_capacity + 1));

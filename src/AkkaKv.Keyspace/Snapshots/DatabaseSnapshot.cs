@@ -98,7 +98,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         }
     }
 
-    /// <summary>Visits one saved copy or one part of a large value. Requires <see cref="HasKept"/>.</summary>
+    /// <summary>Advances the snapshot by one saved copy of a changed key, or by one part of a large value. <see cref="HasKept"/> must be true.</summary>
     public void VisitKept<TState>(ref TState state, SnapshotVisitor<TState> visit, SnapshotPartVisitor<TState>? visitPart)
     {
         if (_walk == null && _kept.Count > 0)

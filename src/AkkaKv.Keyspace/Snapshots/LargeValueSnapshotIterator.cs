@@ -24,7 +24,7 @@ internal abstract class LargeValueSnapshotIterator
         _head = SavedEntryCopies.CopyKey(entry, heap);
     }
 
-    /// <summary>The block of the large value's key. The block may move, and may outlive the key.</summary>
+    /// <summary>The memory block that stores the large value's key. It may move to another address, and may stay allocated after the key is deleted.</summary>
     public EntryBlock Block { get; set; }
 
     /// <summary>The value's number of elements, or a list's number of nodes, at the start of the snapshot.</summary>
@@ -64,6 +64,6 @@ internal abstract class LargeValueSnapshotIterator
     /// <summary>Frees the memory of a finished snapshot iteration.</summary>
     public virtual void Free() => _head.FreeBlocks(Heap);
 
-    /// <summary>Whether a block with these snapshot bits existed when the snapshot started and has not been visited by it.</summary>
+    /// <summary>Whether a memory block with the given per-snapshot "visited" bits existed when this snapshot started and has not been visited by it yet.</summary>
     protected bool IsUnseen(byte marks) => ((marks ^ Contents.Heap.EntryMarks) & Bit) != 0;
 }

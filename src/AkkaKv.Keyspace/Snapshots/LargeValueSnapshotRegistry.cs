@@ -6,10 +6,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>
-/// Tracks which snapshots are iterating over which large values of one heap. The root of such a value stores a number (its link) under which writers look up
-/// the iterators here. The number is 0 if no snapshot is iterating over the value, as is usual.
-/// </summary>
+/// <summary>Tracks which snapshots are iterating over which large values of one heap. Each large value's header stores a number, called its link, that writers use to look up the value's snapshot iterators in this registry. The number is normally 0, which means that no snapshot is iterating over the value.</summary>
 internal sealed unsafe class LargeValueSnapshotRegistry
 {
     private readonly Dictionary<uint, ValueUnderSnapshot> _walked = [];
@@ -82,7 +79,7 @@ internal sealed unsafe class LargeValueSnapshotRegistry
         }
     }
 
-    /// <summary>Keeps a removed consumer group, wrapped in a keyless stream, until the snapshots have finished iterating over its stream.</summary>
+    /// <summary>Keeps a removed consumer group allocated until all snapshots have finished iterating over its stream. The group is passed inside a temporary stream that has no key.</summary>
     public void Keep(uint link, EntryBlock group) => _walked[link].Groups.Add(group);
 
     /// <summary>Updates the snapshot iterators of a large value after its key has moved to a new memory block.</summary>

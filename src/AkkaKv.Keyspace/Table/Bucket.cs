@@ -25,14 +25,14 @@ internal unsafe struct Bucket
     /// <summary>The number of entries that fit into a hash table bucket without an overflow bucket.</summary>
     public const int Slots = 9;
 
-    /// <summary>A slot's share of a bucket's bytes, for MEMORY USAGE.</summary>
+    /// <summary>The bytes of a hash table bucket that MEMORY USAGE attributes to one entry.</summary>
     public const int BytesPerSlot = 7;
 
     private const int LastSlot = Slots - 1;
     private const int TagsAt = 1;
     private const uint AllSlots = (1u << Slots) - 1;
 
-    // The first address starts two bytes after this offset, so that an eight-byte read never leaves the bucket.
+    // The bucket's first entry address starts two bytes after this offset, so that reading an address as eight bytes never goes outside the bucket.
     private const int WideAddressesAt = 8;
 
     [FieldOffset(0)]
@@ -63,7 +63,7 @@ internal unsafe struct Bucket
         return (matches >> TagsAt) & AllSlots;
     }
 
-    /// <summary>The tag of a hash: never 0, which stands for an empty slot.</summary>
+    /// <summary>Computes the short tag that a hash table bucket stores for a key's hash. The tag is never 0, because 0 marks an empty position in the bucket.</summary>
     public static byte TagOf(ulong hash)
     {
         var tag = (byte)(hash >> 56);
@@ -85,7 +85,7 @@ internal unsafe struct Bucket
         SetAddress(slot, address);
     }
 
-    /// <summary>Replaces the address in a filled slot.</summary>
+    /// <summary>Replaces the entry address at an occupied position of the hash table bucket.</summary>
     public void SetAddress(int slot, byte* address)
     {
         Debug.Assert((ulong)address >> 48 == 0, "Addresses of user space have 48 bits.");
@@ -101,7 +101,7 @@ internal unsafe struct Bucket
         SetAddress(slot, null);
     }
 
-    /// <summary>Makes <paramref name="next"/> the next bucket of the chain; the entry of the last slot must have been moved there.</summary>
+    /// <summary>Links <paramref name="next"/> as this bucket's overflow bucket. The link takes this bucket's last position, so the entry stored in that position must already have been moved to the overflow bucket.</summary>
     public void SetNext(Bucket* next)
     {
         Debug.Assert(_chained == 0);

@@ -113,7 +113,7 @@ internal unsafe struct BucketArray
         return segment + (index & (BucketsPerSegment - 1));
     }
 
-    /// <summary>Frees the segment that ends at this bucket index, if there is one. Its buckets must be empty.</summary>
+    /// <summary>Frees the page-sized segment of the bucket array that ends at this bucket index, if there is one. The segment's buckets must be empty.</summary>
     public readonly void ReleaseSegmentEndingAt(ulong index, NativeHeap heap)
     {
         if (IsSmall || (index & (BucketsPerSegment - 1)) != BucketsPerSegment - 1)
@@ -131,7 +131,7 @@ internal unsafe struct BucketArray
         segment = null;
     }
 
-    /// <summary>Frees the segment of empty buckets that starts at this bucket index, for an iteration from the end.</summary>
+    /// <summary>Frees the page-sized segment of the bucket array that starts at this bucket index, when the array is emptied from its end. The segment's buckets must be empty.</summary>
     public readonly void ReleaseSegmentStartingAt(ulong index, NativeHeap heap) => ReleaseSegmentEndingAt(index + BucketsPerSegment - 1, heap);
 
     /// <summary>Frees the bucket array, but not its overflow buckets.</summary>

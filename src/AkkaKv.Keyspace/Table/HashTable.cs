@@ -16,10 +16,10 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
 {
     private const int EmptyBucketsPerStep = 32;
 
-    // An element of a large value usually ends before this byte of its block, so prefetching further would be wasted.
+    // How many bytes to prefetch from the start of a collection element's memory block. Most elements are shorter, so prefetching more would be wasted.
     private const int ElementEnd = 35;
 
-    // A key with a short value usually ends before this byte of its block.
+    // How many bytes to prefetch from the start of a key's memory block. This usually covers the key and a short value.
     private const int EntryEnd = 95;
 
     public TableRoot* Root => root;
@@ -102,7 +102,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         return Resize.AfterInsert() ? Find(entry, hash) : slot;
     }
 
-    /// <summary>Removes the entry in a slot that <see cref="Find"/> gave for this hash; does not free it.</summary>
+    /// <summary>Removes the entry at the table position that <see cref="Find"/> returned for this hash, without freeing the entry.</summary>
     public void Remove(ulong hash, Slot slot)
     {
         BucketChain.Remove(BucketOf(hash), slot, heap);

@@ -15,7 +15,7 @@ namespace AkkaKv.Keyspace.Table;
 /// </remarks>
 internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, KeyHasher? hasher)
 {
-    /// <summary>Tables of this many buckets or more double gradually. In smaller ones the partly used segments would cost what is saved.</summary>
+    /// <summary>Hash tables with at least this many buckets double gradually. In a smaller table, the partly used pages of the bucket arrays would waste as much memory as gradual doubling saves.</summary>
     public const long GradualFromBuckets = 4096;
 
     // The load at which a table grows: 6.5 of 9 slots per bucket. About an eighth of the buckets then has an overflow bucket.
@@ -68,7 +68,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         }
     }
 
-    /// <summary>Advances the table's resize by a few buckets. Some buckets must be due to move.</summary>
+    /// <summary>Advances the hash table's resize by a few buckets. Call this only while the resize has buckets waiting to be moved.</summary>
     public void Step()
     {
         MoveBuckets(BucketsPerStep, EmptyBucketsPerStep);
@@ -96,7 +96,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         root->MovedBuckets = (ulong)splits;
     }
 
-    /// <summary>Frees the old array, which must be empty, and replaces it with the target.</summary>
+    /// <summary>Finishes a resize: frees the hash table's old bucket array, which must be empty, and replaces it with the new one.</summary>
     public void Finish()
     {
         root->Main.Free(heap);
@@ -238,7 +238,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         }
         catch (OutOfMemoryException)
         {
-            // Out of memory: the resize's target array still has every entry, and the next removal tries the merge again.
+            // Memory ran out while merging split buckets. The new bucket array still has every entry, and the next removal tries the merge again.
             BucketChain.Reset(root->Main.Find(low), heap);
             return;
         }

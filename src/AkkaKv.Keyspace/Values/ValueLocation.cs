@@ -16,10 +16,10 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
     // A value may shrink in place as long as it wastes no more than half of its room, or no more than this.
     private const int NegligibleRoom = 128;
 
-    // A packed value that outgrows a slab block gets its length divided by this as headroom.
+    // When a compactly encoded value outgrows the slab allocator's largest block, its spare capacity is its length divided by this number.
     private const int PackedHeadroomShare = 8;
 
-    /// <summary>The key's block as it is now.</summary>
+    /// <summary>The memory block that currently stores the key.</summary>
     public EntryBlock Block => slot.Entry;
 
     /// <summary>The current entry of the value's key.</summary>
@@ -46,10 +46,10 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
     /// <summary>The value's memory layout.</summary>
     public ValueLayout Layout => Block.Layout;
 
-    /// <summary>The packed bytes, or the root of the structure.</summary>
+    /// <summary>The bytes stored with the key: the whole value if it has a compact encoding, otherwise the header of its large data structure.</summary>
     public Span<byte> Bytes => Block.Value;
 
-    /// <summary>Where the packed bytes or the root start.</summary>
+    /// <summary>The address of the bytes stored with the key: a compactly encoded value, or the header of a large data structure.</summary>
     public byte* Address => Block.ValueAddress;
 
     /// <summary>

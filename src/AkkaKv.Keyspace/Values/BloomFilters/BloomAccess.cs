@@ -28,7 +28,7 @@ public static class BloomAccess
             ? MemoryMarshal.Read<BloomHeader>(header).Measure(LayersOf(header))
             : -1;
 
-    /// <summary>Adds a new key with the filter of a header that <see cref="Measure"/> accepts. No bit is set.</summary>
+    /// <summary>Adds a new key with an empty Bloom filter that the given header describes. The header must be one that <see cref="Measure"/> accepts.</summary>
     public static BloomEditor CreateBloom(this Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> header)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(Measure(header));

@@ -7,7 +7,7 @@ namespace AkkaKv.Keyspace.Values.BloomFilters;
 /// <summary>Implements the per-type operations, such as saving and loading, for Bloom filters.</summary>
 internal sealed class BloomOperations() : FilterOperations<BloomProbes>("MBbloom--", version: 4)
 {
-    // The RDB encoding versions that introduced each field.
+    // The versions of RedisBloom's RDB encoding in which each saved field of a Bloom filter first appeared.
     private const int VersionWithBits = 1;
     private const int VersionWithOptions = 2;
     private const int VersionWithExpansion = 4;

@@ -24,8 +24,7 @@ internal readonly record struct BloomHash(ulong First, ulong Step)
 /// <summary>Tests and sets the bits of items in one layer.</summary>
 internal unsafe struct BloomProbes(BloomLayer layer)
 {
-    // A full layer has half of its bits set, so four probes reject fifteen of sixteen absent items. Taken without a branch between them, their cache misses
-    // overlap.
+    // A full Bloom filter layer has half of its bits set, so testing four bits rejects fifteen of sixteen absent items. The four bits are read without a branch between them, so that their cache misses overlap.
     private const int Group = 4;
 
     private readonly ulong _bits = layer.UsedBits;

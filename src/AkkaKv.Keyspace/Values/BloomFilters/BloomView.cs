@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Filters;
 
 namespace AkkaKv.Keyspace.Values.BloomFilters;
 
-/// <summary>The root of a Bloom filter, stored as the value in its key's block.</summary>
+/// <summary>The fixed-size header of a Bloom filter, which points to the filter's layers. It is stored in the same memory block as the filter's key.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct BloomRoot
 {

@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Values.CuckooFilters;
 /// <summary>An item's fingerprint, and a hash whose low bits select the first of its two buckets in any layer.</summary>
 internal readonly record struct CuckooItem(byte Fingerprint, ulong Home)
 {
-    /// <summary>The hash of the item's other bucket. Applying it twice gives the first bucket.</summary>
+    /// <summary>The hash that selects the item's alternate bucket in a cuckoo filter. The alternate of the alternate bucket is the first bucket again.</summary>
     public ulong Alternative => Home ^ (Fingerprint * 0x5bd1e995UL);
 
     public static CuckooItem Of(ReadOnlySpan<byte> item)
@@ -15,7 +15,7 @@ internal readonly record struct CuckooItem(byte Fingerprint, ulong Home)
     }
 }
 
-/// <summary>The buckets of one layer. A slot is a fingerprint or <see cref="Free"/>.</summary>
+/// <summary>The buckets of one layer (sub-filter) of a cuckoo filter. Each position in a bucket holds an item's fingerprint or <see cref="Free"/>.</summary>
 internal readonly unsafe struct CuckooBuckets(uint count, int size)
 {
     public const byte Free = 0;

@@ -114,10 +114,7 @@ public readonly unsafe struct CuckooEditor
         chunk.CopyTo(Root->Chain.From(offset));
     }
 
-    /// <summary>
-    /// Moves a layer's fingerprints to older layers, and returns true if it is then empty. Older layers have no more buckets, so a bucket index here has all
-    /// the bits they need.
-    /// </summary>
+    /// <summary>Moves the fingerprints of one cuckoo filter layer to older layers, and returns true if that empties the layer. An older layer never has more buckets, so its bucket index can be derived from the index in this layer.</summary>
     private static bool Drain(FilterLayer<CuckooBuckets>* layer, FilterLayer<CuckooBuckets>* oldest)
     {
         var isEmptied = true;

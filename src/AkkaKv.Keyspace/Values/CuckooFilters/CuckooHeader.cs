@@ -46,7 +46,7 @@ public struct CuckooHeader
     };
 
     /// <summary>Computes the size in bytes of the cuckoo filter's buckets; -1 if the header is damaged or exceeds a limit.</summary>
-    /// <remarks>A fingerprint's two buckets lead to each other only if every layer's bucket count is a power of two.</remarks>
+    /// <remarks>A fingerprint's alternate bucket can be computed from either of its two buckets only if every layer's bucket count is a power of two.</remarks>
     public readonly long Measure()
     {
         if (BucketSize is 0 or > BucketSizeMax || IterationsMax == 0 || LayerCount == 0

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Filters;
 
 namespace AkkaKv.Keyspace.Values.CuckooFilters;
 
-/// <summary>The root of a cuckoo filter, stored as the value in its key's block.</summary>
+/// <summary>The fixed-size header of a cuckoo filter, which points to the filter's layers. It is stored in the same memory block as the filter's key.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct CuckooRoot(CuckooHeader header)
 {
@@ -62,7 +62,7 @@ public readonly unsafe struct CuckooView
 
     internal bool Contains(CuckooItem item) => FindNewest(item, item.Fingerprint) != null;
 
-    /// <summary>A slot of the item's buckets that holds <paramref name="content"/>, in the newest layer that has one; null if none does.</summary>
+    /// <summary>Searches the item's cuckoo filter buckets for a position that holds <paramref name="content"/>, from the newest layer to the oldest. Returns null if there is none.</summary>
     internal byte* FindNewest(CuckooItem item, byte content)
     {
         for (var layer = _root->Chain.Newest; layer >= _root->Chain.Layers; layer--)

@@ -5,10 +5,7 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Keyspace.Values.Hashes;
 
-/// <summary>
-/// The root of a large hash with expiring fields. It starts with an ordinary hash root, so code that ignores expiries can treat both alike. Expiring fields
-/// store their time in their blocks.
-/// </summary>
+/// <summary>The in-memory header of a large hash with expiring fields. It starts with the header of an ordinary large hash, so code that ignores expiries can treat both alike. Each expiring field stores its expiry time in its own memory block.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ExpiringHashRoot
 {

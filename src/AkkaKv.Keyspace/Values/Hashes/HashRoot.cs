@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Hashes;
 
-/// <summary>The root of a large hash: a table whose elements are the fields with their values.</summary>
+/// <summary>The in-memory header of a large hash. It contains the hash table of the fields and their values.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct HashRoot
 {

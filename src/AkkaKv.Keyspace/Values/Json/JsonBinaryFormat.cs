@@ -14,7 +14,7 @@ internal static unsafe class JsonBinaryFormat
     /// <summary>The largest JSON array or object that is stored packed, in bytes.</summary>
     public const int PackedMax = 4096;
 
-    /// <summary>Bytes of a cell: a tag and a 64-bit number or address.</summary>
+    /// <summary>The size in bytes of a cell, which holds one child of a large JSON array or object: a tag byte and a 64-bit number or address.</summary>
     public const int CellSize = 9;
 
     /// <summary>A tag byte up to this value marks a short JSON string and is its length.</summary>
@@ -37,7 +37,7 @@ internal static unsafe class JsonBinaryFormat
     public const byte Float32 = 0xC8;
     public const byte Float64 = 0xC9;
 
-    // The tags for boxes and tables occur only in cells, never inside packed JSON values.
+    // The tags that mean "the value is in a separate memory block" (a box or a table) occur only in the fixed-size cells that hold a large container's children, never inside a contiguously encoded JSON value.
     public const byte Box = 0xCA;
     public const byte ArrayTable = 0xCB;
     public const byte ObjectTable = 0xCC;
@@ -60,7 +60,7 @@ internal static unsafe class JsonBinaryFormat
 
     private const int AddressBits = 56;
 
-    // Value sizes by tag, starting at Null.
+    // The sizes in bytes of binary JSON values, indexed by their tag byte, starting at the tag for null.
     private static ReadOnlySpan<byte> FixedSizes => [1, 1, 1, 1, 3, 5, 9, 9, 5, 9, 9, 9, 9, 0, 0, 0, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5];
 
     /// <summary>The size in bytes of a binary JSON value, including its tag.</summary>
@@ -125,10 +125,10 @@ internal static unsafe class JsonBinaryFormat
     /// <summary>The address of the separate block (a box or a table) that a JSON cell refers to.</summary>
     public static byte* BlockOf(byte* cell) => (byte*)(Read<ulong>(cell) & ((1UL << AddressBits) - 1));
 
-    /// <summary>The size class of <see cref="BlockOf"/>, which is kept in the bits that no address uses.</summary>
+    /// <summary>The allocator size class of the memory block that a JSON cell points to (<see cref="BlockOf"/>). It is stored in the unused bits of that block's address.</summary>
     public static byte SizeClassOf(byte* cell) => (byte)(Read<ulong>(cell) >> AddressBits);
 
-    /// <summary>Points a JSON cell at a separate block: a box or a table.</summary>
+    /// <summary>Makes a JSON cell, the fixed-size holder of one value, point to a separate memory block. The block holds either one encoded value (a box) or the children of a large array or object (a table).</summary>
     public static void Refer(byte* cell, byte tag, byte* block, byte sizeClass) => Write(cell, tag, (ulong)block | ((ulong)sizeClass << AddressBits));
 
     /// <summary>Reads the number that follows a JSON value's tag byte.</summary>

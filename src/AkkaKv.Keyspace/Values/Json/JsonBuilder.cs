@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>Writes packed values, one after the other, that stay valid until <see cref="Reset"/>. A member is written as its name and then its value.</summary>
+/// <summary>Writes JSON values in their compact binary form, one after the other. The values stay valid until <see cref="Reset"/>. An object member is written as its name and then its value.</summary>
 internal sealed unsafe class JsonBuilder
 {
     private readonly ScratchBuffer _bytes = new();
@@ -159,7 +159,7 @@ internal sealed unsafe class JsonBuilder
             return;
         }
 
-        // The merged members are written after the object, and then moved over it.
+        // The object's members, with duplicate names merged, are written to the buffer after the object and then moved back to replace the original members.
         _bytes.Reserve(end - start);
         for (var name = start; name < end; name = Behind(Behind(name)))
         {
@@ -192,6 +192,6 @@ internal sealed unsafe class JsonBuilder
 
     private int Behind(int value) => value + JsonBinaryFormat.SizeOf(_bytes.Start + value);
 
-    /// <summary>A hash slot for detecting duplicate member names: the offsets of a name's first occurrence and of its last value; 0 in an empty slot.</summary>
+    /// <summary>An entry of the hash table that detects duplicate member names in a JSON object. It holds the offsets of a name's first occurrence and of its last value, or 0 if the entry is empty.</summary>
     private readonly record struct MemberNameSlot(int FirstName, int LastValue);
 }

@@ -82,7 +82,7 @@ internal unsafe struct JsonTable
             return;
         }
 
-        // Reuse a vacant row's slot; otherwise repeatedly adding and removing a member would lengthen its probe chain.
+        // Reuse a hash index position that refers to a removed member; otherwise repeatedly adding and removing a member would lengthen its probe chain.
         var index = Index(table);
         var mask = index.Length - 1;
         var slot = (int)NameHasher.Hash(new JsonValue(row).Text) & mask;

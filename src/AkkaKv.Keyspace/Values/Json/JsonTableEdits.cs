@@ -1,8 +1,6 @@
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>
-/// Inserts and removes rows of the table that a cell refers to. Removals return the <see cref="JsonValue.TextSize"/> that the table has lost.
-/// </summary>
+/// <summary>Inserts and removes the children of a large JSON array or object, which is stored as a table with one row per child. Removals return by how much the <see cref="JsonValue.TextSize"/> has decreased.</summary>
 internal static unsafe class JsonTableEdits
 {
     public static void Insert(JsonBlockAllocator blocks, byte* cell, int index, ReadOnlySpan<JsonValue> values)

@@ -99,7 +99,7 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
             return Fail(EndInArray);
         }
 
-        // As in Redis, the rounding ends at the first element that is no number.
+        // As in Redis, the rounding of a JSON array's numbers to the requested float precision stops at the first element that is not a number.
         for (var rounding = precision; Peek() != ']';)
         {
             if (Peek() is not ('-' or (>= '0' and <= '9')))

@@ -86,7 +86,7 @@ internal sealed unsafe class ScratchBuffer
         var room = (int)Math.Clamp(needed + (needed / 2), 4 * PinnedSize, int.MaxValue);
         if (_blocks.Count > 0 && _blocks[^1] == (nint)Start)
         {
-            // No finished content points into the buffer's current block, so reallocation may move the block.
+            // No bytes in the buffer's current memory block have been handed to a caller as finished content, so reallocation may move the block.
             _blocks[^1] = (nint)NativeMemory.Realloc(Start, (nuint)room);
         }
         else

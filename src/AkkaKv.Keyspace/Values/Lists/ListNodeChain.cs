@@ -13,7 +13,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
     // The smallest initial capacity of a list node, in bytes.
     private const int FirstLength = 512;
 
-    // A new end node starts at the list's size divided by this, so that a list that stays small wastes little.
+    // The initial capacity of a new first or last list node is the list's size divided by this number, so that a list that stays small wastes little memory.
     private const int NewNodeShare = 4;
 
     // A single-node list shrinks when its usage falls below its capacity divided by this.

@@ -93,7 +93,7 @@ internal unsafe struct ListRoot
     /// </summary>
     public readonly bool FitsListpack(int count, int length)
     {
-        // An entry has at least two bytes, so a long list needs no look at its nodes.
+        // A listpack entry takes at least two bytes, so a long list is known to exceed the byte limit without reading its nodes.
         if (Count > count || Count > length / 2)
         {
             return false;

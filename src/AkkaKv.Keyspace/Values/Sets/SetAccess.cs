@@ -25,6 +25,6 @@ public static class SetAccess
     public static void CreateSet(this Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> integers) =>
         database.Create(key, DataType.Set, ValueLayout.Integers, integers);
 
-    /// <summary>Begins a set not yet stored under a key, in the memory of the database.</summary>
+    /// <summary>Starts building a temporary set in the database's memory. The set is not yet stored under any key.</summary>
     public static SetBuilder BuildSet(this Database database) => new(database);
 }

@@ -15,7 +15,7 @@ public unsafe ref struct SetBuilder
     private readonly Database _database;
     private readonly DatabaseContents _contents;
 
-    // A stand-in for a database's table: editors store the block's new address here when they move it.
+    // The set being built has no key in the database's hash table, so this bucket stands in for that table. Editors store the set's new address in it when they move the set's memory block.
     private readonly Bucket* _bucket;
     private readonly byte _bucketClass;
     private bool _isStored;
@@ -49,7 +49,7 @@ public unsafe ref struct SetBuilder
         _database.RemoveToReplace(key);
         var block = Slot.Entry;
 
-        // Copying a root's bytes transfers ownership of the blocks it points to.
+        // Copying the bytes of a large set's header transfers ownership of the memory blocks that the header points to.
         _database.Create(key, DataType.Set, block.Layout, block.Value);
         block.FreeBlocks(_contents.Heap);
         _isStored = true;

@@ -5,13 +5,11 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>
-/// A large sorted set: a hash table finds an element by its member, a counted tree has them in order. The struct is a stateless handle to a root.
-/// </summary>
+/// <summary>A large sorted set: a hash table finds an element by its member, and a B+ tree with subtree counts keeps the elements in order. This struct is only a handle; the sorted set's state is in native memory.</summary>
 /// <remarks>A sorted set that is only read needs no heap, and one that is only enumerated needs no hash function.</remarks>
 internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? heap, KeyHasher? hasher)
 {
-    /// <summary>Frees all but the root, about as many elements as the budget says; true when nothing is left.</summary>
+    /// <summary>Frees about as many of the sorted set's elements as the budget allows. Returns true when only the sorted set's header is left.</summary>
     public static bool FreeSome(SortedSetRoot* root, NativeHeap heap, ref int budget)
     {
         // The table is freed after its elements and is never searched, so it needs no hasher.
@@ -19,7 +17,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
         return new OrderStatisticTree(&root->Tree, heap).FreeSome(ref budget) && table.FreeSome(static (_, _) => { }, ref budget);
     }
 
-    /// <summary>Makes <paramref name="target"/> the root of a copy in <paramref name="heap"/>.</summary>
+    /// <summary>Copies the sorted set into <paramref name="heap"/>, and writes the copy's header to <paramref name="target"/>.</summary>
     public static void Copy(SortedSetRoot* source, SortedSetRoot* target, NativeHeap heap, KeyHasher hasher)
     {
         *target = default;

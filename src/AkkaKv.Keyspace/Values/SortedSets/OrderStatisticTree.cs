@@ -17,7 +17,7 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
     // The maximum height of the B+ tree. 32 to the 12th power is far more elements than any memory holds.
     private const int MaxHeight = 12;
 
-    // The capacities through which the only leaf of a small tree grows. With its header, each exactly fills a slab block (192, 416 and 920 bytes).
+    // The successive capacities of a small B+ tree's single leaf as it grows. At each capacity, the leaf and its header exactly fill one of the allocator's block sizes (192, 416 and 920 bytes).
     private const int FirstCapacity = 12;
     private const int SecondCapacity = 28;
 
@@ -242,7 +242,7 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
         var position = node->Below(bound) - 1;
         Expect(position >= 0 && node->At(position)->Element.Address == element.Address);
 
-        // A leaf's first slot cannot be changed in place, because parent branches hold a copy of it.
+        // The first element of a B+ tree leaf cannot be changed in place, because branch nodes above the leaf hold a copy of that element.
         if (position == 0)
         {
             return false;

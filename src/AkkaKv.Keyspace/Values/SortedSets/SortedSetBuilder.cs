@@ -14,8 +14,7 @@ public readonly unsafe ref struct SortedSetBuilder
     private readonly Database _database;
     private readonly DatabaseContents _contents;
 
-    // A stand-in for a database's table: the editor stores the block's new address here when it moves it. Cleared once the value is stored, which all copies of
-    // this struct see.
+    // The sorted set being built has no key in the database's hash table, so this bucket stands in for that table: the editor stores the value's new address in it when the value moves. It is cleared once the value is stored under a key, and all copies of this struct see that.
     private readonly Bucket* _bucket;
     private readonly byte _bucketClass;
 
@@ -59,7 +58,7 @@ public readonly unsafe ref struct SortedSetBuilder
             return;
         }
 
-        // Copying the root's bytes transfers ownership of the blocks it points to.
+        // Copying the bytes of a large sorted set's header transfers ownership of the memory blocks that the header points to.
         var block = Slot.Entry;
         _database.Create(key, DataType.ZSet, block.Layout, block.Value);
         block.FreeBlocks(_contents.Heap);

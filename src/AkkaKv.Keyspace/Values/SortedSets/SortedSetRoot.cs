@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>The value of a key that holds a large sorted set: elements by member and in order. Nothing points at it, so it may move.</summary>
+/// <summary>The in-memory header of a large sorted set, with a hash table of its elements by member and a tree of them by score. Nothing points to this header, so it may move in memory.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct SortedSetRoot
 {

@@ -81,7 +81,7 @@ internal static unsafe class TreeBalance
     // Whether a sibling node has at least an eighth free. A fuller one would soon be full again.
     private static bool IsRoomy(TreeNode* node) => node->Count <= node->Capacity - (node->Capacity / 8);
 
-    /// <summary>Moves the slots from <paramref name="at"/> on to a new right sibling.</summary>
+    /// <summary>Splits a B+ tree node by moving its entries from index <paramref name="at"/> onwards to a new right sibling.</summary>
     private static void Split(TreeNode* parent, int index, int at, NativeHeap heap)
     {
         var left = parent->ChildAt(index)->Child;
@@ -96,7 +96,7 @@ internal static unsafe class TreeBalance
         parent->Insert(index + 1, new BranchSlot(right, moved));
     }
 
-    /// <summary>Shares the slots of a child and the next one equally between them.</summary>
+    /// <summary>Distributes the entries of a B+ tree child node and its right sibling equally between the two nodes.</summary>
     private static void Rebalance(TreeNode* parent, int index)
     {
         var left = parent->ChildAt(index);

@@ -120,7 +120,7 @@ internal unsafe struct TreeNode
         return index;
     }
 
-    /// <summary>Puts a slot into a leaf that is not full.</summary>
+    /// <summary>Inserts a sorted set element into a B+ tree leaf that is not full.</summary>
     public void Insert(int index, TreeSlot slot)
     {
         Debug.Assert(IsLeaf);
@@ -138,7 +138,7 @@ internal unsafe struct TreeNode
     /// <summary>Removes a slot from the tree node.</summary>
     public void Remove(int index) => Close(index, 1);
 
-    /// <summary>Number of elements in or below a run of slots.</summary>
+    /// <summary>Counts the sorted set elements in a range of a B+ tree node's entries. For a branch, these are the elements in the entries' subtrees.</summary>
     public long ElementsIn(int index, int count)
     {
         if (IsLeaf)
@@ -211,7 +211,7 @@ internal unsafe struct TreeNode
         }
     }
 
-    /// <summary>A binary search from a slot that exists. It steps by arithmetic, because a branch would be mispredicted every other time.</summary>
+    /// <summary>Binary search in a B+ tree node, starting at an entry that must exist. Each step is computed arithmetically, because a conditional branch would be mispredicted half of the time.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int FirstNotBelow(double score, int from)
     {

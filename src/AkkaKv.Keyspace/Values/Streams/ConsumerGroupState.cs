@@ -174,7 +174,7 @@ internal unsafe struct PendingEntryState
     /// <summary>The id of the pending stream entry.</summary>
     public StreamId Id;
 
-    /// <summary>Orders the deliveries and releases of a group within a millisecond.</summary>
+    /// <summary>A serial number that orders a consumer group's deliveries and XNACK releases within the same millisecond.</summary>
     public ulong Serial;
 
     /// <summary>When the pending entry was last delivered, Unix milliseconds.</summary>

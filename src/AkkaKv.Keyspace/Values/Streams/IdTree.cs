@@ -90,7 +90,7 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
         var leaf = Descend(id, branches, indexes, out var height);
         for (var level = 0; level < height; level++)
         {
-            // Keep a branch's first id a lower bound of its subtree.
+            // The first stream id stored in a B+ tree branch must remain a lower bound of all ids in that branch's subtree.
             if (indexes[level] == 0 && id < IdTreeNode.Ids(branches[level])[0])
             {
                 IdTreeNode.Ids(branches[level])[0] = id;

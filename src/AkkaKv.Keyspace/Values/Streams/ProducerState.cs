@@ -28,7 +28,7 @@ internal unsafe struct ProducerState
 
     public static ProducerState* Of(EntryBlock element) => (ProducerState*)element.ValueAddress;
 
-    /// <summary>Makes a producer that is in no table yet.</summary>
+    /// <summary>Creates the state for a producer of idempotent XADD, without adding it to a stream's table of producers.</summary>
     public static EntryBlock Create(NativeHeap heap, ReadOnlySpan<byte> name, StreamId expiryKey)
     {
         var element = EntryBlock.Create(heap, name, sizeof(ProducerState), sizeof(ProducerState), expirySpace: false);
@@ -110,7 +110,7 @@ internal unsafe struct IdempotentIdState
     /// <summary>The id of the stream entry that was added with this idempotent id.</summary>
     public StreamId EntryId;
 
-    /// <summary>The element of the producer's next newer id, or null.</summary>
+    /// <summary>The hash table entry of the same producer's next newer deduplication id (of idempotent XADD); null if this id is the newest.</summary>
     public byte* Next;
 
     public static IdempotentIdState* Of(byte* element) => (IdempotentIdState*)new EntryBlock(element).ValueAddress;

@@ -14,7 +14,7 @@ internal unsafe struct ProducersRoot
     /// <summary>The producers by name: a <see cref="ProducerState"/> each. Each has at least one id.</summary>
     public TableRoot Producers;
 
-    /// <summary>The producers' elements by <see cref="ProducerState.ExpiryKey"/>.</summary>
+    /// <summary>The stream's producers of idempotent XADD, ordered by when their deduplication ids expire (<see cref="ProducerState.ExpiryKey"/>).</summary>
     public IdTreeRoot ByExpiry;
 
     /// <summary>The next serial number, which makes the producers' expiry keys unique.</summary>
@@ -66,7 +66,7 @@ internal unsafe struct ProducersRoot
         new IdTree(&root->ByExpiry, heap).Insert(ProducerState.Of(producer)->ExpiryKey, producer.Address);
     }
 
-    /// <summary>Frees producers until <paramref name="budget"/> is used up; true when none is left. The root itself stays.</summary>
+    /// <summary>Frees the stream's producers of idempotent XADD until <paramref name="budget"/> is used up, and returns true when none is left. This header itself is not freed.</summary>
     public static bool FreeProducers(ProducersRoot* root, NativeHeap heap, ref int budget)
     {
         var byExpiry = new IdTree(&root->ByExpiry, heap);
@@ -91,7 +91,7 @@ internal unsafe struct ProducersRoot
         return true;
     }
 
-    /// <summary>Frees a root without producers.</summary>
+    /// <summary>Frees a stream's state for idempotent XADD. All its producers must already have been freed.</summary>
     public static void Free(ProducersRoot* root, NativeHeap heap) => heap.Free((byte*)root, SizeClasses.ClassOf(sizeof(ProducersRoot)));
 
     private static ProducersRoot* Of(EntryBlock stream) => ((StreamRoot*)stream.ValueAddress)->Producers;

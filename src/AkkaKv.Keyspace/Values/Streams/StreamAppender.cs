@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// <summary>Adds an entry to the last node of a stream, or to a new one if that is full.</summary>
 internal static unsafe class StreamAppender
 {
-    /// <summary>Redis adds no entry whose fields and values together have more bytes.</summary>
+    /// <summary>The maximum total size in bytes of a stream entry's fields and values, as in Redis.</summary>
     public const long MaxEntrySize = 1 << 30;
 
     // The most bytes for a stream entry's bookkeeping integers: flags, id, field count and element count, plus the master entry's count, which may become

@@ -122,10 +122,7 @@ internal readonly ref struct StreamNode
         }
     }
 
-    /// <summary>
-    /// A copy without the deleted entries, whose ids are relative to another id. After XSETID, Redis can write a node with entries below its own id, which no
-    /// search would find.
-    /// </summary>
+    /// <summary>Copies a stream node without its deleted entries, storing the ids relative to a new base id. This is needed because after XSETID, Redis can write a node with entries below the node's base id, and no search would find those entries.</summary>
     public ReadOnlySpan<byte> Rebased(StreamId masterId)
     {
         var buffer = new byte[Pack.Length + (2L * (Count + 1) * ListpackEntry.MaxIntegerSize)];

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>Writes a stream that is visited in parts as short-running commands that recreate it on another server.</summary>
+/// <summary>Converts a large stream, which a snapshot delivers piece by piece, into commands that recreate it on another server. None of these commands takes long to execute.</summary>
 /// <param name="commands">Receives the commands that recreate the stream.</param>
 internal sealed class StreamRewriter(ICommandWriter commands) : IIncrementalCommandRewriter
 {

@@ -60,7 +60,7 @@ public readonly ref struct TopKEditor
         return wasTaken;
     }
 
-    /// <summary>Returns the highest count among the buckets that the item holds afterwards.</summary>
+    /// <summary>Counts an item in the top-k list's buckets, and returns the highest count among the buckets that then have the item's fingerprint.</summary>
     private static uint CountInBuckets(TopKView list, ReadOnlySpan<byte> item, uint fingerprint, uint increment)
     {
         var decay = new BucketDecay(list.Decay, list.Head.Additions++, fingerprint);
@@ -86,9 +86,7 @@ public readonly ref struct TopKEditor
         return highest;
     }
 
-    /// <summary>
-    /// In the top-k heap, an item sinks past an equal count only at its first step, as in Redis. The order decides which of equal items is expelled next.
-    /// </summary>
+    /// <summary>As in Redis, an item that sifts down the top-k min-heap passes an item of equal count only in its first step. This order decides which of several items with equal counts is expelled next.</summary>
     private static void SiftDown(Span<TopKHeapItem> heap, int start)
     {
         var moving = heap[start];

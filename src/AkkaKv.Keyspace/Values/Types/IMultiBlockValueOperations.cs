@@ -21,7 +21,7 @@ internal unsafe interface IMultiBlockValueOperations
     /// </summary>
     void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher);
 
-    /// <summary>Bytes of native memory that the structure takes beside its root.</summary>
+    /// <summary>The bytes of native memory that a value of many memory blocks takes, excluding the header stored with its key.</summary>
     long CostOf(EntryBlock entry);
 
     /// <summary>The hash table of the structure's elements; null if it has none.</summary>

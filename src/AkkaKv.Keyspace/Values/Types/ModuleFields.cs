@@ -43,10 +43,8 @@ internal readonly struct ModuleFieldWriter(IValueOutput output)
     }
 }
 
-/// <summary>
-/// The fields of one value as a file has them, to be taken in order. Taking a field that is not next throws <see cref="InvalidDataException"/>.
-/// </summary>
-/// <remarks>A vector set has millions of fields, so they are packed into chunks: the kind, the bits or the length at seven bits a byte, and the text.</remarks>
+/// <summary>The fields of one module-type value as read from an RDB file. They must be consumed in order; asking for a kind of field that does not come next throws <see cref="InvalidDataException"/>.</summary>
+/// <remarks>A vector set has millions of saved fields, so fields are packed into byte chunks. Each is stored as its kind, then its numeric bits or string length as a varint, then the string's bytes if it is a string.</remarks>
 /// <param name="version">The module type's encoding version, from the RDB file.</param>
 internal sealed class ModuleFields(int version)
 {

@@ -43,7 +43,7 @@ public static class ValueTypes
     /// <summary>Gets the implementation of the per-type operations for a data type.</summary>
     public static TypeOperations Of(DataType type) => Table[(int)type];
 
-    /// <summary>The operations on the blocks of a value that is a structure.</summary>
+    /// <summary>Gets the memory operations for a data type whose values can span many memory blocks.</summary>
     internal static IMultiBlockValueOperations StructureOf(EntryBlock entry)
     {
         Debug.Assert(entry.IsStructured);
@@ -56,7 +56,7 @@ public static class ValueTypes
     /// <summary>The operations of a type that <see cref="HasParts"/>.</summary>
     internal static IIncrementalSaveOperations PartsOf(DataType type) => Parts[(int)type] ?? throw Lacks(type, nameof(IIncrementalSaveOperations));
 
-    /// <summary>The type that RDB files have under a module's name; null if there is none.</summary>
+    /// <summary>Finds the data type that RDB files store under the given module type name; null if there is none.</summary>
     internal static ModuleOperations? FindModule(string name) => Table.OfType<ModuleOperations>().FirstOrDefault(type => type.ModuleName == name);
 
     private static TypeOperations[] Checked(TypeOperations[] table) =>

@@ -84,7 +84,7 @@ internal readonly unsafe struct VectorSetAllocator(VectorSetRoot* root, NativeHe
         }
     }
 
-    /// <summary>Frees all but the root, about as many elements as the budget says; true when nothing is left.</summary>
+    /// <summary>Frees about as many of the vector set's elements as the budget allows. Returns true when only the vector set's header is left.</summary>
     public bool FreeSome(ref int budget)
     {
         if (!Names.FreeSome(ref budget, ownsElements: false))

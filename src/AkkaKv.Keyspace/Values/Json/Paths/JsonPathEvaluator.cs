@@ -68,7 +68,7 @@ public sealed class JsonPathEvaluator
         return !_budget.HasFailed;
     }
 
-    /// <summary>Selects the parent of a definite path's target into <see cref="Matches"/>, with its location, if it exists.</summary>
+    /// <summary>For a JSON path that can select at most one value, stores that value's parent and the parent's location in <see cref="Matches"/>, if the parent exists.</summary>
     public void SelectParent(JsonPath path) => SelectDefinite(path, withLocations: true, isParent: true);
 
     /// <summary>
@@ -111,7 +111,7 @@ public sealed class JsonPathEvaluator
         return child.Exists;
     }
 
-    /// <summary>Selecting a definite path needs no step budget, because it takes no more steps than the document is deep.</summary>
+    /// <summary>A JSON path of only single names and indexes needs no work limit, because it takes no more steps than the document is deep.</summary>
     private void SelectDefinite(JsonPath path, bool withLocations, bool isParent)
     {
         Matches.Clear();
@@ -143,7 +143,7 @@ public sealed class JsonPathEvaluator
             return;
         }
 
-        // No step selects anything in a scalar, not even a filter.
+        // A scalar JSON value has no children, so no path step selects anything in it, not even a filter.
         if (!value.IsContainer)
         {
             return;

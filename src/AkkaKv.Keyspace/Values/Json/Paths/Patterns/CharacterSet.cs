@@ -20,7 +20,7 @@ internal sealed class CharacterSet
     private readonly UInt128 _ascii;
 
     /// <param name="contains">Tests whether a code point is in the set.</param>
-    /// <param name="steps">The maximum cost of one test, in steps.</param>
+    /// <param name="steps">The maximum cost of testing one character against the set, in the steps that count towards a JSON path's work limit.</param>
     public CharacterSet(Predicate<Rune> contains, int steps)
     {
         (_contains, Steps) = (contains, steps);
