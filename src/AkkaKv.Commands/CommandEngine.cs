@@ -25,7 +25,7 @@ namespace AkkaKv.Commands;
 /// </summary>
 public sealed class CommandEngine : IDisposable
 {
-    private static readonly KeyGrouping SlotGrouping = new(KeySlot.Count, KeySlot.Of);
+    private static readonly KeySlotGrouping SlotGrouping = new(KeySlot.Count, KeySlot.Of);
 
     private readonly RequestDispatcher _dispatcher;
     private readonly CommandRunner _runner;

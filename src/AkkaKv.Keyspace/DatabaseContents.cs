@@ -71,7 +71,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     public long ReservedBytes => Heap.ReservedBytes;
 
     /// <summary>Starts counting keys by group, including the existing keys.</summary>
-    public void Group(KeyGrouping? grouping)
+    public void Group(KeySlotGrouping? grouping)
     {
         if (Groups?.Grouping == grouping)
         {
@@ -137,9 +137,9 @@ internal sealed unsafe class DatabaseContents : IDisposable
         {
             ExpiringHashes.Set(entry.Key, new HashView(entry, Hasher).NextFieldExpiryMs);
         }
-        else if (ProducersRoot.HasProducers(entry))
+        else if (IdempotentProducersRoot.HasProducers(entry))
         {
-            ExpiringProducers.Set(entry.Key, ProducersRoot.NextExpiryMs(entry));
+            ExpiringProducers.Set(entry.Key, IdempotentProducersRoot.NextExpiryMs(entry));
         }
     }
 
@@ -150,7 +150,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
         {
             ExpiringHashes.Remove(entry.Key);
         }
-        else if (ProducersRoot.HasProducers(entry))
+        else if (IdempotentProducersRoot.HasProducers(entry))
         {
             ExpiringProducers.Remove(entry.Key);
         }

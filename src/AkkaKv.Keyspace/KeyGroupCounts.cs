@@ -1,13 +1,13 @@
 namespace AkkaKv.Keyspace;
 
 /// <summary>Counts a database's keys per key group (hash slot).</summary>
-internal sealed class KeyGroupCounts(KeyGrouping grouping)
+internal sealed class KeyGroupCounts(KeySlotGrouping grouping)
 {
     // Allocated with the first key, because most databases of a store never have one.
     private int[] _counts = [];
 
     /// <summary>How the keys are grouped.</summary>
-    public KeyGrouping Grouping => grouping;
+    public KeySlotGrouping Grouping => grouping;
 
     public int this[int group] => _counts.Length == 0 ? 0 : _counts[group];
 

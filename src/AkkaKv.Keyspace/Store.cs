@@ -54,7 +54,7 @@ public sealed class Store : IDisposable
     public ulong HashSeed { get; private set; }
 
     /// <summary>How keys are grouped for counting; null for no grouping. Setting it on a non-empty store counts all keys synchronously.</summary>
-    public KeyGrouping? Grouping
+    public KeySlotGrouping? Grouping
     {
         get;
         set

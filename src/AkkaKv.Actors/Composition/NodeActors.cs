@@ -236,12 +236,12 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         {
             return new TlsContext(_settings.Tls);
         }
-        catch (TlsFailure) when (_settings is { ConfigFile: not null, UsesTls: false })
+        catch (TlsConfigurationException) when (_settings is { ConfigFile: not null, UsesTls: false })
         {
             // Redis reads its certificates only when it needs them, so unused TLS settings that name missing files must not fail the start.
             return new TlsContext(new TlsSettings());
         }
-        catch (TlsFailure failure)
+        catch (TlsConfigurationException failure)
         {
             throw new NodeStartException($"akkakv.tls.{failure.Setting}: {failure.Message}", failure);
         }

@@ -16,7 +16,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
 {
     private readonly IActorRef _self = Context.Self;
     private readonly WriteFence _fence;
-    private readonly SentinelRefs _sentinels;
+    private readonly SentinelMailboxes _sentinels;
     private readonly LeaseKeeper _keeper;
     private IDisposable? _subscription;
 
@@ -24,7 +24,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
     {
         var turns = new ActorWorkScheduler(Self, Timers);
         _fence = fence;
-        _sentinels = new SentinelRefs(new ActorClusterLinks(Context, Self));
+        _sentinels = new SentinelMailboxes(new ActorClusterLinks(Context, Self));
         _keeper = new LeaseKeeper(settings, fence, _sentinels, turns, Context.GetMachine(), Context.GetActorLog().AsLog());
         Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
         Receive<LeaseGrant>(_keeper.OnGrant);

@@ -21,7 +21,7 @@ internal sealed class BusyNoticeActor : HandlerActor
     private const long ReportThresholdMs = 100;
 
     private readonly Machine _machine = Context.GetMachine();
-    private readonly SentinelRefs _sentinels = new(new ActorClusterLinks(Context, Context.Self));
+    private readonly SentinelMailboxes _sentinels = new(new ActorClusterLinks(Context, Context.Self));
     private readonly KeyspaceProbe _probe;
     private readonly GatewaySettings _gateway;
     private readonly long _intervalMs;

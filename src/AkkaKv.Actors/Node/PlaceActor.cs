@@ -22,7 +22,7 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
     {
         var turns = new ActorWorkScheduler(Self, Timers);
         var links = new ActorClusterLinks(Context, Self);
-        var sentinels = new SentinelRefs(links);
+        var sentinels = new SentinelMailboxes(links);
         _departure = new NodeDeparture(
             settings, shards.LeaveTimeout, sentinels, links, keyspace.AsMailbox(Self), turns, Context.GetMachine(), Context.GetActorLog().AsLog());
         var assignment = new ShardAssignment(settings.IsSpare, _departure, keyspace.AsMailbox(Self), turns, changed);

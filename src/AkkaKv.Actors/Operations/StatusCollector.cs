@@ -9,7 +9,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Operations;
 
-/// <summary>Collects the facts for a <see cref="Diagnosis"/> on request. Requests at about the same time share one collection round.</summary>
+/// <summary>Collects the facts for a <see cref="ClusterStatusBuilder"/> on request. Requests at about the same time share one collection round.</summary>
 internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusSource, IExtension
 {
     /// <summary>
@@ -70,7 +70,7 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
         var (queries, settings) = (new NodeQueries(node), node.Settings);
         var views = await queries.GatherViewsAsync().ConfigureAwait(false);
         var own = await queries.InspectAsync().ConfigureAwait(false);
-        var status = Diagnosis.Of(new HealthCheckInput(settings.Name, clock.UnixMs(), own, views)
+        var status = ClusterStatusBuilder.Of(new HealthCheckInput(settings.Name, clock.UnixMs(), own, views)
         {
             ExpectsSentinels = settings.Cluster.Enabled && (settings.Replication.Fencing || !settings.Has(RoleSet.Data)),
             AwaitsCluster = settings.AwaitedCluster is not null,

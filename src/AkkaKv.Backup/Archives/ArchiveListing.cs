@@ -26,8 +26,8 @@ internal sealed record ArchiveListing(
 
     public static async Task<ArchiveListing> ReadAsync(ArchiveFiles files, IReadOnlyList<BackupFolder> backups, CancellationToken stop)
     {
-        var pages = new PageReader(files);
-        var (ranges, flushes) = (new List<RestorableRange>(), new List<ChainEvent>());
+        var pages = new ManifestPageReader(files);
+        var (ranges, flushes) = (new List<RestorableRange>(), new List<BackupChainDatabaseEvent>());
         var problems = backups.Select(backup => backup.Damage?.Message).OfType<string>().ToList();
         foreach (var backup in backups)
         {
@@ -51,27 +51,27 @@ internal sealed record ArchiveListing(
             problems);
     }
 
-    private static async Task<(List<RestorableRange> Ranges, List<ChainEvent> Flushes)> ReadBackupAsync(
-        PageReader pages, BackupFolder backup, Manifest manifest, CancellationToken stop)
+    private static async Task<(List<RestorableRange> Ranges, List<BackupChainDatabaseEvent> Flushes)> ReadBackupAsync(
+        ManifestPageReader pages, BackupFolder backup, Manifest manifest, CancellationToken stop)
     {
         var chains = await pages.ReadChainsAsync(backup.Name, manifest, stop);
         var oldestMs = manifest.Points.Pages.FirstOrDefault()?.Min ?? manifest.Points.Items.FirstOrDefault()?.TimeMs ?? 0;
         var ranges = (await pages.ReadAllAsync(backup.Index, ManifestListTypes.Periods, manifest.Periods, stop)).ConvertAll(period => new RestorableRange(
             Math.Max(period.FromMs, oldestMs), period.ToMs, backup.IsContinuous, period.Shards,
             chains.Where(chain => chain.FirstPointMs <= period.ToMs && chain.LastPointMs >= period.FromMs).Sum(chain => chain.CountBytes())));
-        var flushes = new List<ChainEvent>();
+        var flushes = new List<BackupChainDatabaseEvent>();
         foreach (var chain in chains)
         {
             var events = await pages.ReadAllAsync(ArchiveNames.FolderOf(chain.Id), ManifestListTypes.Events, chain.Events, stop);
-            flushes.AddRange(events.Where(item => item.Command is "FLUSHALL" or "FLUSHDB").Select(item => new ChainEvent(chain, item)));
+            flushes.AddRange(events.Where(item => item.Command is "FLUSHALL" or "FLUSHDB").Select(item => new BackupChainDatabaseEvent(chain, item)));
         }
 
         return (ranges, flushes);
     }
 
-    private static IEnumerable<ListedFlush> Merge(List<ChainEvent> flushes)
+    private static IEnumerable<ListedFlush> Merge(List<BackupChainDatabaseEvent> flushes)
     {
-        var groups = new List<List<ChainEvent>>();
+        var groups = new List<List<BackupChainDatabaseEvent>>();
         var firstRecent = 0;
         foreach (var flush in flushes.OrderBy(flush => flush.Event.TimeMs)
             .DistinctBy(flush => (flush.Chain.Shard, flush.Chain.End.ReplicationId, flush.Event.Offset, flush.Action)))
@@ -99,7 +99,7 @@ internal sealed record ArchiveListing(
             group.Select(flush => flush.Event.Client).FirstOrDefault(client => client != "", "")));
     }
 
-    private sealed record ChainEvent(StoredChain Chain, DatabaseEvent Event)
+    private sealed record BackupChainDatabaseEvent(StoredChain Chain, DatabaseEvent Event)
     {
         public (string Command, int? Database) Action => (Event.Command, Event.Databases is [var database] ? database : null);
     }

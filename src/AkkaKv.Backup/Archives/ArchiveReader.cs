@@ -10,8 +10,8 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
 {
     private const int CachedEventLists = 256;
 
-    private readonly PageReader _pages = new(files);
-    private readonly Dictionary<string, (PagedList<DatabaseEvent> Stored, List<DatabaseEvent> All)> _events = [];
+    private readonly ManifestPageReader _pages = new(files);
+    private readonly Dictionary<string, (ManifestPagedList<DatabaseEvent> Stored, List<DatabaseEvent> All)> _events = [];
 
     /// <summary>Opens an archive. A location that holds no archive is read as an archive without restore points.</summary>
     public static async Task<ArchiveReader> OpenAsync(JobEventLoop loop, IArchiveStore store, CancellationToken stop)

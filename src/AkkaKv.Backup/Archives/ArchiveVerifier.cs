@@ -24,7 +24,7 @@ internal sealed class ArchiveVerifier
     private const int IndexAttempts = 5;
 
     private readonly ArchiveFiles _files;
-    private readonly PageReader _pages;
+    private readonly ManifestPageReader _pages;
     private readonly JobProgress _progress;
     private readonly CancellationToken _stop;
     private readonly List<string> _problems = [];
@@ -34,7 +34,7 @@ internal sealed class ArchiveVerifier
     private long _points;
 
     private ArchiveVerifier(ArchiveFiles files, JobProgress progress, CancellationToken stop) =>
-        (_files, _pages, _progress, _stop) = (files, new PageReader(files, Report), progress, stop);
+        (_files, _pages, _progress, _stop) = (files, new ManifestPageReader(files, Report), progress, stop);
 
     public static Task<VerifyReport> RunAsync(JobEventLoop loop, IArchiveStore store, JobProgress progress, CancellationToken stop) =>
         new ArchiveVerifier(new ArchiveFiles(loop, store), progress, stop).RunAsync();
@@ -245,7 +245,7 @@ internal sealed class ArchiveVerifier
     private async Task ForgetIfExpiredAsync(BackupFolder backup, StoredChain chain, int firstProblem)
     {
         await backup.HasChangedAsync(backup.Manifest, _stop);
-        if (await backup.ReadAsync(manifest => backup.FindChainAsync(new PageReader(_files), manifest, chain.Id, _stop), _stop) is null)
+        if (await backup.ReadAsync(manifest => backup.FindChainAsync(new ManifestPageReader(_files), manifest, chain.Id, _stop), _stop) is null)
         {
             _problems.RemoveRange(firstProblem, _problems.Count - firstProblem);
         }

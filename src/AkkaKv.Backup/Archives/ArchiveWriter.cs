@@ -21,7 +21,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     private readonly ArchiveFiles _files;
     private readonly BackupFolder _backup;
     private readonly ArchiveOptions _options;
-    private readonly PageWriter _pages;
+    private readonly ManifestPageWriter _pages;
     private readonly BatchCommitter _committer;
     private readonly EventLoopSignal _due;
     private readonly CancellationTokenSource _closed = new();
@@ -35,7 +35,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     private ArchiveWriter(ArchiveFiles files, BackupFolder backup, ArchiveOptions options)
     {
         (_files, _backup, _options) = (files, backup, options);
-        _pages = new PageWriter(files, backup.Manifest.Run, _closed.Token);
+        _pages = new ManifestPageWriter(files, backup.Manifest.Run, _closed.Token);
         _committer = new BatchCommitter(files, backup, _pages, options, _closed.Token);
         _openLogs = backup.Manifest.Chains.ToDictionary(chain => chain.Id, chain => (chain.BaseOffset, chain.End.Offset));
         _lastAdded = LastStored;

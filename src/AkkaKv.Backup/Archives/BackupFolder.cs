@@ -96,7 +96,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
         return Manifest.Sequence != since.Sequence;
     }
 
-    public async Task<StoredChain?> FindChainAsync(PageReader pages, Manifest manifest, string chainId, CancellationToken stop)
+    public async Task<StoredChain?> FindChainAsync(ManifestPageReader pages, Manifest manifest, string chainId, CancellationToken stop)
     {
         var key = ArchiveNames.KeyOf(chainId);
         var found = manifest.Chains.FirstOrDefault(chain => chain.Id == chainId) ?? await pages.FindFirstAsync(

@@ -13,7 +13,7 @@ internal sealed class UnusedArchiveFiles
     /// <summary>Finds the leftovers of runs up to <paramref name="lastRun"/>. Files whose names do not follow the archive format are ignored.</summary>
     public static async Task<UnusedArchiveFiles> FindAsync(ArchiveFiles files, string backup, Manifest manifest, int lastRun, CancellationToken stop)
     {
-        var (found, pages, index) = (new UnusedArchiveFiles(), new PageReader(files), ArchiveNames.Index(backup));
+        var (found, pages, index) = (new UnusedArchiveFiles(), new ManifestPageReader(files), ArchiveNames.Index(backup));
         var used = new HashSet<string>();
         await pages.CollectNamesAsync(index, ManifestListTypes.Points, manifest.Points, used, stop);
         await pages.CollectNamesAsync(index, ManifestListTypes.Periods, manifest.Periods, used, stop);

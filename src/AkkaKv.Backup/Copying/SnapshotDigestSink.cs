@@ -124,7 +124,7 @@ internal sealed class SnapshotDigestSink(SlotDigests digests, SlotSet slots, lon
     {
         for (var elements = new ListpackElementReader(listpack); elements.HasMore;)
         {
-            AddScored(_key.With(elements.Next()), ScoreText.TryRead(elements.Next(), out var score) ? score : double.NaN);
+            AddScored(_key.With(elements.Next()), SortedSetScoreParser.TryRead(elements.Next(), out var score) ? score : double.NaN);
         }
     }
 

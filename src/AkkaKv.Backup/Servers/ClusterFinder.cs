@@ -26,7 +26,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
     /// <summary>Makes one attempt to find the cluster's layout. Throws a transient <see cref="BackupException"/> while there is no master.</summary>
     public async Task<ClusterLayout> FindAsync(CancellationToken stop)
     {
-        var round = new LookupRound(new EventLoopSignal(loop));
+        var round = new ClusterLayoutLookup(new EventLoopSignal(loop));
         var (deadlineMs, askAgainAtMs) = (long.MaxValue, loop.NowMs + GraceMs);
         while (true)
         {
@@ -78,7 +78,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
     private static bool IsServed(ClusterLayout layout, List<NodeClusterReport> views) =>
         views.Exists(node => !node.LacksLease && layout.Masters.Any(master => master.Address == node.Address));
 
-    private async Task AskAsync(KnownNode contact, LookupRound round, CancellationToken stop)
+    private async Task AskAsync(KnownNode contact, ClusterLayoutLookup round, CancellationToken stop)
     {
         try
         {
@@ -229,7 +229,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
         }
     }
 
-    private BackupException Explain(LookupRound round, List<NodeClusterReport> views)
+    private BackupException Explain(ClusterLayoutLookup round, List<NodeClusterReport> views)
     {
         var failures = round.Asked.Where(contact => !contact.IsSentinel).Select(round.Failures.GetValueOrDefault).OfType<BackupException>().ToList();
 
@@ -270,7 +270,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
         public bool IsSlow { get; set; }
     }
 
-    private sealed record LookupRound(EventLoopSignal Changed)
+    private sealed record ClusterLayoutLookup(EventLoopSignal Changed)
     {
         public List<KnownNode> Asked { get; } = [];
 

@@ -10,7 +10,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
 
     // The number of index key prefixes of each length. A changed key costs one lookup per length, however many indexes there are.
     private readonly SortedList<int, int> _prefixLengths = [];
-    private readonly KeyQueue _changed = new();
+    private readonly KeyNameQueue _changed = new();
     private readonly Queue<SearchIndexCatalogEntry> _withWork = new();
 
     /// <summary>Whether keys have changed since the last <see cref="Apply"/>.</summary>

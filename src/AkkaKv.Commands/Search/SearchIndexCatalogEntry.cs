@@ -11,7 +11,7 @@ public sealed class SearchIndexCatalogEntry
     private const int BucketsPerStep = 16;
 
     private readonly Store _store;
-    private readonly KeyQueue _found = new();
+    private readonly KeyNameQueue _found = new();
     private ulong _cursor;
     private bool _isScanning;
     private long _scannedKeys;

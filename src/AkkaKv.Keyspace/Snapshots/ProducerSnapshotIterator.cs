@@ -31,7 +31,7 @@ internal sealed unsafe class ProducerSnapshotIterator(DatabaseContents contents,
     /// Looks for the stream's next producer in at most one bucket, so it may find none. The producer is valid until the next call. Returns false when all have
     /// been visited.
     /// </summary>
-    public bool TryNext(ProducersRoot* root, out EntryBlock producer)
+    public bool TryNext(IdempotentProducersRoot* root, out EntryBlock producer)
     {
         if (!_current.IsNull)
         {

@@ -17,7 +17,7 @@ public sealed class TlsContext
     private volatile LoadedTlsState _state;
 
     /// <summary>Loads the files that the settings name.</summary>
-    /// <exception cref="TlsFailure">A certificate, key or other TLS setting cannot be loaded.</exception>
+    /// <exception cref="TlsConfigurationException">A certificate, key or other TLS setting cannot be loaded.</exception>
     public TlsContext(TlsSettings settings) => _state = LoadFromDisk(settings);
 
     /// <summary>The current TLS settings.</summary>
@@ -53,7 +53,7 @@ public sealed class TlsContext
     public event Action<string>? HandshakeFailed;
 
     /// <summary>Reloads all files, including those whose names are unchanged. After an error nothing has changed.</summary>
-    /// <exception cref="TlsFailure">A certificate, key or other TLS setting cannot be loaded.</exception>
+    /// <exception cref="TlsConfigurationException">A certificate, key or other TLS setting cannot be loaded.</exception>
     public void Change(TlsSettings settings)
     {
         lock (_changing)
@@ -61,7 +61,7 @@ public sealed class TlsContext
             var state = LoadFromDisk(settings);
             if (_state.Server is not null && state.Server is null)
             {
-                throw new TlsFailure("cert-file", "the TLS port needs a certificate");
+                throw new TlsConfigurationException("cert-file", "the TLS port needs a certificate");
             }
 
             TlsReloadCheck.Check(_state.Credentials, state.Credentials, settings, DateTimeOffset.UtcNow);
@@ -75,7 +75,7 @@ public sealed class TlsContext
     /// <param name="readFor">The <see cref="Settings"/> from before the files were read.</param>
     /// <param name="files">The new contents of the certificate and key files.</param>
     /// <param name="now">The time at which new certificates must be valid.</param>
-    /// <exception cref="TlsFailure">The new certificate files cannot be used; the old certificates stay in use.</exception>
+    /// <exception cref="TlsConfigurationException">The new certificate files cannot be used; the old certificates stay in use.</exception>
     public bool Reload(TlsSettings readFor, TlsFiles files, DateTimeOffset now)
     {
         lock (_changing)
@@ -206,7 +206,7 @@ public sealed class TlsContext
 
         if (settings.AuthClients != TlsClientAuth.No && credentials.Authorities.Count == 0)
         {
-            throw new TlsFailure("ca-file", "clients have to show certificates, and no authority for them is given (ca-file, ca-dir)");
+            throw new TlsConfigurationException("ca-file", "clients have to show certificates, and no authority for them is given (ca-file, ca-dir)");
         }
 
         var server = new SslServerAuthenticationOptions

@@ -10,10 +10,10 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
     private const string Encrypted = "ENCRYPTED";
     private const string Begin = "-----BEGIN CERTIFICATE-----";
 
-    private TlsFailure? _truncation;
+    private TlsConfigurationException? _truncation;
 
     /// <summary>Loads the files, and skips those whose setting is empty.</summary>
-    /// <exception cref="TlsFailure">A certificate or key file cannot be loaded.</exception>
+    /// <exception cref="TlsConfigurationException">A certificate or key file cannot be loaded.</exception>
     public TlsCredentials Load()
     {
         var server = LoadCertificate(
@@ -62,19 +62,19 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
         var chain = LoadCertificates(certSetting, certFile, certificate);
         if (keyFile.Length == 0)
         {
-            throw new TlsFailure(keySetting, $"the certificate {certFile} has no key: no file is given");
+            throw new TlsConfigurationException(keySetting, $"the certificate {certFile} has no key: no file is given");
         }
 
         var key = Read(keySetting, keyFile);
         var isEncrypted = key.Contains(Encrypted, StringComparison.Ordinal);
         if (isEncrypted && passwords.Length == 0)
         {
-            throw new TlsFailure(keySetting, $"{keyFile} is encrypted, and no password is given");
+            throw new TlsConfigurationException(keySetting, $"{keyFile} is encrypted, and no password is given");
         }
 
         if (key.Contains("Proc-Type:", StringComparison.Ordinal))
         {
-            throw new TlsFailure(keySetting, $"{keyFile} is encrypted in OpenSSL's old form; 'openssl pkcs8 -topk8' converts it");
+            throw new TlsConfigurationException(keySetting, $"{keyFile} is encrypted in OpenSSL's old form; 'openssl pkcs8 -topk8' converts it");
         }
 
         try
@@ -94,7 +94,7 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
         {
             // .NET reports a wrong password as a malformed file.
             var hint = isEncrypted && e is CryptographicException ? " (it is encrypted: check its password)" : "";
-            throw new TlsFailure(keySetting, $"the key {keyFile} cannot be used with the certificate {certFile}{hint}: {e.Message}", e);
+            throw new TlsConfigurationException(keySetting, $"the key {keyFile} cannot be used with the certificate {certFile}{hint}: {e.Message}", e);
         }
     }
 
@@ -103,11 +103,11 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
         try
         {
             var certificates = Import(setting, file, text);
-            return certificates.Count > 0 ? certificates : throw new TlsFailure(setting, $"{file} has no certificate in it");
+            return certificates.Count > 0 ? certificates : throw new TlsConfigurationException(setting, $"{file} has no certificate in it");
         }
         catch (CryptographicException e)
         {
-            throw new TlsFailure(setting, $"{file} has no certificates that can be read: {e.Message}", e);
+            throw new TlsConfigurationException(setting, $"{file} has no certificates that can be read: {e.Message}", e);
         }
     }
 
@@ -119,7 +119,7 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
         var lines = text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         if (lines.Count(line => line == Begin) > certificates.Count || (lines is [.., var last] && Begin.StartsWith(last, StringComparison.Ordinal)))
         {
-            _truncation ??= new TlsFailure(setting, $"{file} has an incomplete certificate in it");
+            _truncation ??= new TlsConfigurationException(setting, $"{file} has an incomplete certificate in it");
         }
 
         return certificates;
@@ -141,12 +141,12 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            throw new TlsFailure("ca-dir", $"the certificates of {directory} cannot be read: {e.Message}", e);
+            throw new TlsConfigurationException("ca-dir", $"the certificates of {directory} cannot be read: {e.Message}", e);
         }
 
         if (authorities.Count == 0)
         {
-            throw new TlsFailure("ca-dir", $"there are no certificates in {directory}");
+            throw new TlsConfigurationException("ca-dir", $"there are no certificates in {directory}");
         }
     }
 
@@ -158,7 +158,7 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new TlsFailure(setting, e.Message.StartsWith($"{file} ", StringComparison.Ordinal) ? e.Message : $"{file} cannot be read: {e.Message}", e);
+            throw new TlsConfigurationException(setting, e.Message.StartsWith($"{file} ", StringComparison.Ordinal) ? e.Message : $"{file} cannot be read: {e.Message}", e);
         }
     }
 }

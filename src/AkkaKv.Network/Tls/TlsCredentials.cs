@@ -9,7 +9,7 @@ namespace AkkaKv.Network.Tls;
 /// <param name="Authorities">The trusted certificate authorities.</param>
 /// <param name="Truncation">Set if a file breaks off inside a certificate. The certificates before it are loaded.</param>
 internal sealed record TlsCredentials(
-    SslStreamCertificateContext? Server, SslStreamCertificateContext? Client, X509Certificate2Collection Authorities, TlsFailure? Truncation)
+    SslStreamCertificateContext? Server, SslStreamCertificateContext? Client, X509Certificate2Collection Authorities, TlsConfigurationException? Truncation)
 {
     /// <summary>The server certificate and the intermediate ones that are sent with it.</summary>
     public X509Certificate2[] ServerChain => ChainOf(Server);

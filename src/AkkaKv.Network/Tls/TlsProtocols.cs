@@ -14,7 +14,7 @@ internal static class TlsProtocols
     private const string DefaultCipherSuites = "TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:TLS_AES_128_GCM_SHA256";
 
     /// <summary>Parses TLS versions such as "TLSv1.2 TLSv1.3", in any case and order; an empty text means both.</summary>
-    /// <exception cref="TlsFailure">A version is unknown, or older than 1.2.</exception>
+    /// <exception cref="TlsConfigurationException">A version is unknown, or older than 1.2.</exception>
     public static SslProtocols Versions(string text)
     {
         var versions = SslProtocols.None;
@@ -24,8 +24,8 @@ internal static class TlsProtocols
             {
                 "TLSV1.2" => SslProtocols.Tls12,
                 "TLSV1.3" => SslProtocols.Tls13,
-                "TLSV1" or "TLSV1.1" => throw new TlsFailure("protocols", $"'{word}' is not secure any more; expected TLSv1.2 and TLSv1.3"),
-                _ => throw new TlsFailure("protocols", $"Invalid tls-protocols specified. Use a combination of 'TLSv1.2' and 'TLSv1.3', found '{word}'"),
+                "TLSV1" or "TLSV1.1" => throw new TlsConfigurationException("protocols", $"'{word}' is not secure any more; expected TLSv1.2 and TLSv1.3"),
+                _ => throw new TlsConfigurationException("protocols", $"Invalid tls-protocols specified. Use a combination of 'TLSv1.2' and 'TLSv1.3', found '{word}'"),
             };
         }
 
@@ -33,7 +33,7 @@ internal static class TlsProtocols
     }
 
     /// <summary>The suites that may be used; null for the system's own choice.</summary>
-    /// <exception cref="TlsFailure">A cipher name is unknown, or the system does not let programs choose ciphers.</exception>
+    /// <exception cref="TlsConfigurationException">A cipher name is unknown, or the system does not let programs choose ciphers.</exception>
     public static CipherSuitesPolicy? Suites(string ciphers, string cipherSuites)
     {
         if (ciphers.Length == 0 && cipherSuites.Length == 0)
@@ -60,7 +60,7 @@ internal static class TlsProtocols
         }
         catch (PlatformNotSupportedException e)
         {
-            throw new TlsFailure("ciphers", "this system does not let programs choose ciphers", e);
+            throw new TlsConfigurationException("ciphers", "this system does not let programs choose ciphers", e);
         }
     }
 
@@ -69,7 +69,7 @@ internal static class TlsProtocols
     private static TlsCipherSuite Named(string setting, string given, string standard) =>
         standard.StartsWith("TLS_", StringComparison.Ordinal) && Enum.TryParse<TlsCipherSuite>(standard, out var suite)
             ? suite
-            : throw new TlsFailure(setting, $"'{given}' is not the name of a cipher; groups and exclusions (HIGH, !aNULL) are not understood");
+            : throw new TlsConfigurationException(setting, $"'{given}' is not the name of a cipher; groups and exclusions (HIGH, !aNULL) are not understood");
 
     /// <summary>Translate an OpenSSL cipher name to its standard name: ECDHE-RSA-AES128-GCM-SHA256 becomes TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256. The key exchange defaults to RSA, and the mode to CBC.</summary>
     private static string StandardName(string name)

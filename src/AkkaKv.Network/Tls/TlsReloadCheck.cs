@@ -9,7 +9,7 @@ namespace AkkaKv.Network.Tls;
 internal static class TlsReloadCheck
 {
     /// <summary>Returns whether any certificate differs.</summary>
-    /// <exception cref="TlsFailure">A changed certificate is not valid now, or its file is incomplete.</exception>
+    /// <exception cref="TlsConfigurationException">A changed certificate is not valid now, or its file is incomplete.</exception>
     public static bool Check(TlsCredentials inUse, TlsCredentials next, TlsSettings settings, DateTimeOffset now)
     {
         var differs = CheckChain("cert-file", settings.CertFile, inUse.ServerChain, next.ServerChain, now);
@@ -19,7 +19,7 @@ internal static class TlsReloadCheck
             // During a rotation a bundle may contain an authority that has expired, or one that is not valid yet.
             if (next.Authorities.Count > 0 && next.Authorities.All(authority => WhyInvalid(authority, now) is not null))
             {
-                throw new TlsFailure("ca-file", $"no authority is valid: {WhyInvalid(next.Authorities[0], now)}");
+                throw new TlsConfigurationException("ca-file", $"no authority is valid: {WhyInvalid(next.Authorities[0], now)}");
             }
 
             differs = true;
@@ -39,7 +39,7 @@ internal static class TlsReloadCheck
         {
             if (WhyInvalid(certificate, now) is { } reason)
             {
-                throw new TlsFailure(setting, $"{file} cannot be used: {reason}");
+                throw new TlsConfigurationException(setting, $"{file} cannot be used: {reason}");
             }
         }
 

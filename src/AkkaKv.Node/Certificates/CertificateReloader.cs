@@ -109,7 +109,7 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
 
             return null;
         }
-        catch (TlsFailure failure)
+        catch (TlsConfigurationException failure)
         {
             return failure.Message;
         }

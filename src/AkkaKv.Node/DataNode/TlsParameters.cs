@@ -34,7 +34,7 @@ internal sealed class TlsParameters(TlsContext tls)
             tls.Change(tls.Settings.With(inForce));
             return null;
         }
-        catch (TlsFailure failure)
+        catch (TlsConfigurationException failure)
         {
             return $"Unable to update TLS configuration: {failure.Message}";
         }

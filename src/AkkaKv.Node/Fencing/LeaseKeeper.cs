@@ -8,7 +8,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.Fencing;
 
 /// <summary>Renews a master's lease with the sentinels, and tells the keyspace through the <see cref="WriteFence"/> until when it may write.</summary>
-internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, SentinelRefs sentinels, IActorWorkScheduler turns, Machine machine, ILog log)
+internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, SentinelMailboxes sentinels, IActorWorkScheduler turns, Machine machine, ILog log)
 {
     private readonly SuccessorSearch _successor = new(sentinels, turns);
     private readonly string _beacon = machine.Beacons?.Own ?? "";

@@ -4,7 +4,7 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Node.Fencing;
 
 /// <summary>Asks the sentinels to replace this master. They are asked one after the other, so that they do not compete for the failover.</summary>
-internal sealed class SuccessorSearch(SentinelRefs sentinels, IActorWorkScheduler turns)
+internal sealed class SuccessorSearch(SentinelMailboxes sentinels, IActorWorkScheduler turns)
 {
     /// <summary>How long a sentinel may take to replace the master before the next one is asked.</summary>
     private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(1);

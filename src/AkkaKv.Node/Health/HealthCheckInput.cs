@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Health;
 
-/// <summary>The input of a <see cref="Diagnosis"/>.</summary>
+/// <summary>The input of a <see cref="ClusterStatusBuilder"/>.</summary>
 /// <param name="Name">The name of the process that answers the status request.</param>
 /// <param name="NowUnixMs">The current time of the process that answers the status request, in Unix milliseconds.</param>
 /// <param name="Own">The report of the process that answers the status request.</param>

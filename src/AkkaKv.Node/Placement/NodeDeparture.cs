@@ -12,7 +12,7 @@ namespace AkkaKv.Node.Placement;
 /// to give up.
 /// </summary>
 internal sealed class NodeDeparture(
-    NodeSettings settings, TimeSpan timeout, SentinelRefs sentinels, IClusterLinks links, IMailbox keyspace, IActorWorkScheduler turns,
+    NodeSettings settings, TimeSpan timeout, SentinelMailboxes sentinels, IClusterLinks links, IMailbox keyspace, IActorWorkScheduler turns,
     Machine machine, ILog log)
 {
     /// <summary>A wait shorter than this is not logged, because a sentinel always waits briefly to learn which other nodes are stopping.</summary>

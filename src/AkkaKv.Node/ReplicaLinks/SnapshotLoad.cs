@@ -12,7 +12,7 @@ internal sealed class SnapshotLoad : IDisposable
     private readonly StoreLoader _loader;
     private readonly RdbReader _reader;
 
-    public SnapshotLoad(ReplicationId id, long offset, int databaseCount, ulong hashSeed, KeyGrouping? grouping, AccessClockConverter use)
+    public SnapshotLoad(ReplicationId id, long offset, int databaseCount, ulong hashSeed, KeySlotGrouping? grouping, AccessClockConverter use)
     {
         (Id, Offset) = (id, offset);
         Store = new Store(databaseCount, hashSeed) { NewEntryClock = use.NewClock, Grouping = grouping };

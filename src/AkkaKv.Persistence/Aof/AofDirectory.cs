@@ -4,7 +4,7 @@ using AkkaKv.Platform;
 namespace AkkaKv.Persistence.Aof;
 
 /// <summary>Where commands are logged while a rewrite of the append-only file writes the new base file.</summary>
-public enum RewriteKind
+public enum AofRewriteKind
 {
     /// <summary>Commands executed during the rewrite go to an increment that is in the manifest.</summary>
     Continued,
@@ -140,7 +140,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     public void DropFresh() => DurableFiles.TryDelete(disk, PathOf(Names.TemporaryIncrement));
 
     /// <summary>Returns the next base file of the append-only file. Committing it calls <see cref="Complete"/>.</summary>
-    public RdbFile NextBase(RewriteKind kind) => new(
+    public RdbFile NextBase(AofRewriteKind kind) => new(
         disk,
         DirectoryPath,
         Names.Base(Manifest.LastBaseSequence + 1),
@@ -150,19 +150,19 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     /// <summary>Puts a complete, fsynced base file into the manifest, and deletes the files that it replaces.</summary>
     /// <exception cref="IOException">The disk is full, or broken; the manifest is as it was.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied; the manifest is as it was.</exception>
-    private void Complete(RewriteKind kind)
+    private void Complete(AofRewriteKind kind)
     {
         lock (_gate)
         {
             var next = kind switch
             {
-                RewriteKind.Continued => _manifest.WithBase(Names),
-                RewriteKind.Fresh => _manifest.WithBaseAndIncrement(Names),
+                AofRewriteKind.Continued => _manifest.WithBase(Names),
+                AofRewriteKind.Fresh => _manifest.WithBaseAndIncrement(Names),
                 _ => _manifest.WithBaseOnly(Names),
             };
             try
             {
-                if (kind == RewriteKind.Fresh)
+                if (kind == AofRewriteKind.Fresh)
                 {
                     DurableFiles.Replace(disk, PathOf(Names.TemporaryIncrement), PathOf(next.Increments[^1].Name));
                 }

@@ -1,7 +1,7 @@
 namespace AkkaKv.Persistence.Aof;
 
 /// <summary>The next step of the append-only file's writer.</summary>
-public enum AofStep
+public enum AofWriterStep
 {
     /// <summary>Write the pending bytes to the append-only file.</summary>
     Write,
@@ -53,33 +53,33 @@ public sealed class AofWriteSchedule
     /// <param name="isUrgent">
     /// Whether everything must be fsynced as soon as possible, for example because a flush or another request to the writer is pending.
     /// </param>
-    /// <param name="waitMs">With <see cref="AofStep.Wait"/>, the longest wait; -1: until new bytes arrive.</param>
-    public AofStep Next(long nowMs, long waitingBytes, bool hasUnsynced, bool isUrgent, out long waitMs)
+    /// <param name="waitMs">With <see cref="AofWriterStep.Wait"/>, the longest wait; -1: until new bytes arrive.</param>
+    public AofWriterStep Next(long nowMs, long waitingBytes, bool hasUnsynced, bool isUrgent, out long waitMs)
     {
         waitMs = -1;
         if (nowMs < _retryFrom)
         {
             waitMs = _retryFrom - nowMs;
-            return AofStep.Wait;
+            return AofWriterStep.Wait;
         }
 
         // With appendfsync always, only the last block may be unsynced: that is how recovery tells an interrupted write from damage.
         var isAlways = Policy == FsyncPolicy.Always && !IsFsyncSuspended;
         if (isAlways && hasUnsynced && !IsFsyncing)
         {
-            return AofStep.Fsync;
+            return AofWriterStep.Fsync;
         }
 
         var fsyncsAtOnce = isUrgent || isAlways;
         if (waitingBytes > 0 && (fsyncsAtOnce || IsAwaited || waitingBytes >= GatherBytesMax || nowMs >= _writeFrom))
         {
-            return AofStep.Write;
+            return AofWriterStep.Write;
         }
 
         hasUnsynced &= !IsFsyncing;
         if (hasUnsynced && (fsyncsAtOnce || (Policy == FsyncPolicy.EverySecond && !IsFsyncSuspended && nowMs >= _fsyncFrom)))
         {
-            return AofStep.Fsync;
+            return AofWriterStep.Fsync;
         }
 
         if (waitingBytes > 0)
@@ -92,7 +92,7 @@ public sealed class AofWriteSchedule
             waitMs = waitMs < 0 ? _fsyncFrom - nowMs : Math.Min(waitMs, _fsyncFrom - nowMs);
         }
 
-        return AofStep.Wait;
+        return AofWriterStep.Wait;
     }
 
     /// <summary>Records that pending bytes were written to the append-only file.</summary>

@@ -126,7 +126,7 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
     {
         var (parent, name) = (Path.GetDirectoryName(target)!, Path.GetFileName(target));
         var directory = appendFileName is null ? null : new AofDirectory(disk, parent, name, appendFileName);
-        var file = directory?.NextBase(RewriteKind.BaseOnly) ?? new RdbFile(disk, parent, name, ".converting");
+        var file = directory?.NextBase(AofRewriteKind.BaseOnly) ?? new RdbFile(disk, parent, name, ".converting");
         try
         {
             file.WriteAll(dump);

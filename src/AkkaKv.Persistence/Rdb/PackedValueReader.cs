@@ -112,7 +112,7 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
         for (var at = Listpack.First(listpack); at >= 0; at = Listpack.Next(listpack, at))
         {
             at = Listpack.Next(listpack, at);
-            if (!ScoreText.TryRead(Listpack.Get(listpack, at), out _))
+            if (!SortedSetScoreParser.TryRead(Listpack.Get(listpack, at), out _))
             {
                 throw new RdbRefusedException("a sorted set with a score that is not a number");
             }
@@ -177,7 +177,7 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
         }
     }
 
-    private double ReadScore(ReadOnlySpan<byte> ziplist, ref int at) => ScoreText.TryParse(Ziplist.Next(ziplist, ref at, _second), out var score)
+    private double ReadScore(ReadOnlySpan<byte> ziplist, ref int at) => SortedSetScoreParser.TryParse(Ziplist.Next(ziplist, ref at, _second), out var score)
         ? score
         : throw new RdbRefusedException("a sorted set with a score that is not a number");
 

@@ -375,7 +375,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
             return false;
         }
 
-        if (!ScoreText.TryParse(text, out score))
+        if (!SortedSetScoreParser.TryParse(text, out score))
         {
             throw new RdbRefusedException("a sorted set with a score that is not a number");
         }

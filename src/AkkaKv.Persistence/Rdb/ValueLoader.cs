@@ -7,7 +7,7 @@ using AkkaKv.Keyspace.Values.Sets;
 using AkkaKv.Keyspace.Values.SortedSets;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence.Rdb.Packed;
-using ScoreText = AkkaKv.Persistence.Rdb.Packed.ScoreText;
+using ScoreText = AkkaKv.Persistence.Rdb.Packed.SortedSetScoreParser;
 
 namespace AkkaKv.Persistence.Rdb;
 
@@ -264,7 +264,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         {
             var member = Listpack.Get(listpack, at).AsBytes(scratch);
             at = Listpack.Next(listpack, at);
-            ScoreText.TryRead(Listpack.Get(listpack, at), out var score);
+            SortedSetScoreParser.TryRead(Listpack.Get(listpack, at), out var score);
             OnScored(member, score);
         }
     }

@@ -45,16 +45,16 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     public void Expression() => Subexpression(0);
 
     /// <summary>Parses an expression whose operators bind more tightly than <paramref name="limit"/>, by Lua 5.1's precedences. Each operand of <c>..</c> is wrapped in a call that formats numbers as Lua 5.1 does.</summary>
-    public ExpressionFacts Subexpression(int limit)
+    public ParsedExpressionInfo Subexpression(int limit)
     {
         tokens.EnterLevel();
         int start = tokens.Current.Start;
-        ExpressionFacts left = default;
+        ParsedExpressionInfo left = default;
         if (tokens.Current.Kind == TokenKind.Not || tokens.Current.Is('-') || tokens.Current.Is('#'))
         {
             Token sign = tokens.Current;
             tokens.Advance();
-            ExpressionFacts operand = Subexpression(UnaryPriority);
+            ParsedExpressionInfo operand = Subexpression(UnaryPriority);
             if (sign.Is('#') && HasLengths)
             {
                 // The parentheses prevent a tail call, because an error message needs the caller's line.
@@ -79,7 +79,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
 
             tokens.Advance();
             int rightStart = tokens.Current.Start;
-            ExpressionFacts right = Subexpression(priorities.Right);
+            ParsedExpressionInfo right = Subexpression(priorities.Right);
 
             // A right operand that is itself a ".." chain has already wrapped its operands.
             if (isConcatenation && !right.IsConcatenation)
@@ -101,14 +101,14 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
                 edits.Insert(tokens.LastEnd, "))");
             }
 
-            left = new ExpressionFacts { IsConcatenation = isConcatenation };
+            left = new ParsedExpressionInfo { IsConcatenation = isConcatenation };
         }
 
         tokens.LeaveLevel();
         return left;
     }
 
-    private void Wrap(int start, int end, ExpressionFacts operand)
+    private void Wrap(int start, int end, ParsedExpressionInfo operand)
     {
         if (operand.IsString)
         {
@@ -132,13 +132,13 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
         _ => (0, 0),
     };
 
-    private ExpressionFacts SimpleExpression()
+    private ParsedExpressionInfo SimpleExpression()
     {
         switch (tokens.Current.Kind)
         {
             case TokenKind.String:
                 tokens.Advance();
-                return new ExpressionFacts { IsString = true };
+                return new ParsedExpressionInfo { IsString = true };
             case TokenKind.Number or TokenKind.Nil or TokenKind.True or TokenKind.False:
                 tokens.Advance();
                 return default;
@@ -161,7 +161,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
                 return default;
             default:
                 PrimaryExpressionInfo primary = PrimaryExpression();
-                return new ExpressionFacts { Description = primary.Description, IsCall = primary.IsCall, Root = primary.Root };
+                return new ParsedExpressionInfo { Description = primary.Description, IsCall = primary.IsCall, Root = primary.Root };
         }
     }
 
@@ -333,7 +333,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     }
 
     /// <summary>The properties of a parsed expression.</summary>
-    public readonly record struct ExpressionFacts
+    public readonly record struct ParsedExpressionInfo
     {
         /// <summary>Whether the expression is a single quoted string.</summary>
         public bool IsString { get; init; }

@@ -338,7 +338,7 @@ internal sealed class Lua51To54Translator
     private void ReturnValues()
     {
         int start = _tokens.Current.Start;
-        ExpressionTranslator.ExpressionFacts first = _expressions.Subexpression(0);
+        ExpressionTranslator.ParsedExpressionInfo first = _expressions.Subexpression(0);
         if (_tokens.Skip(','))
         {
             _expressions.ExpressionList();

@@ -18,7 +18,7 @@ internal sealed class DocumentFilter
     public const int PropertiesMax = 1024;
 
     private readonly List<FieldSource> _sources = [];
-    private readonly RowEvaluation _evaluation = new();
+    private readonly RowExpressionContext _evaluation = new();
     private readonly JsonPathEvaluator? _paths;
     private readonly Expression _expression;
     private readonly Value[] _row;
@@ -99,7 +99,7 @@ internal sealed class DocumentFilter
         _json ??= new JsonWriter();
         try
         {
-            _json.LengthLimit = (int)Math.Max(RowEvaluation.RowWorkMaxBytes - _evaluation.WorkBytes, 0);
+            _json.LengthLimit = (int)Math.Max(RowExpressionContext.RowWorkMaxBytes - _evaluation.WorkBytes, 0);
             _json.Write(container);
             return _json.IsTooLong ? _evaluation.Fail("A value is too long") : Copy(_json.Written);
         }

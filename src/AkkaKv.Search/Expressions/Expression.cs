@@ -6,13 +6,13 @@ namespace AkkaKv.Search.Expressions;
 internal abstract class Expression
 {
     /// <summary>Evaluates the expression for the current row. Never returns a missing value.</summary>
-    public abstract Value Evaluate(RowEvaluation evaluation);
+    public abstract Value Evaluate(RowExpressionContext evaluation);
 }
 
 /// <summary>A constant in an expression: a number, a string, NULL or a parameter.</summary>
 internal sealed class Literal(Value value) : Expression
 {
-    public override Value Evaluate(RowEvaluation evaluation) => value;
+    public override Value Evaluate(RowExpressionContext evaluation) => value;
 }
 
 /// <summary>A reference to a row's property, written <c>@name</c>.</summary>
@@ -22,7 +22,7 @@ internal sealed class PropertyExpression(string name, int column) : Expression
 
     public int Column => column;
 
-    public override Value Evaluate(RowEvaluation evaluation) => evaluation.Row[column] is { Kind: not ValueKind.Missing } value
+    public override Value Evaluate(RowExpressionContext evaluation) => evaluation.Row[column] is { Kind: not ValueKind.Missing } value
         ? value
         : evaluation.Fail(_missing ??= $"Could not find the value for a parameter name, consider using EXISTS if applicable for {name}");
 }
@@ -30,20 +30,20 @@ internal sealed class PropertyExpression(string name, int column) : Expression
 /// <summary><c>exists(operand)</c>, the only expression in which a property may be missing.</summary>
 internal sealed class ExistsExpression(Expression operand) : Expression
 {
-    public override Value Evaluate(RowEvaluation evaluation) =>
+    public override Value Evaluate(RowExpressionContext evaluation) =>
         Value.Of(!(operand is PropertyExpression property ? evaluation.Row[property.Column] : operand.Evaluate(evaluation)).IsNullOrMissing);
 }
 
 /// <summary>A logical negation, written <c>!operand</c>.</summary>
 internal sealed class Negation(Expression operand) : Expression
 {
-    public override Value Evaluate(RowEvaluation evaluation) => Value.Of(!operand.Evaluate(evaluation).IsTrue);
+    public override Value Evaluate(RowExpressionContext evaluation) => Value.Of(!operand.Evaluate(evaluation).IsTrue);
 }
 
 /// <summary><c>case(condition, a, b)</c>, which evaluates only the branch that it takes.</summary>
 internal sealed class CaseExpression(Expression condition, Expression ifTrue, Expression ifFalse) : Expression
 {
-    public override Value Evaluate(RowEvaluation evaluation) => (condition.Evaluate(evaluation).IsTrue ? ifTrue : ifFalse).Evaluate(evaluation);
+    public override Value Evaluate(RowExpressionContext evaluation) => (condition.Evaluate(evaluation).IsTrue ? ifTrue : ifFalse).Evaluate(evaluation);
 }
 
 /// <summary>
@@ -51,7 +51,7 @@ internal sealed class CaseExpression(Expression condition, Expression ifTrue, Ex
 /// </summary>
 internal sealed class OperatorChain(Expression first, (Operator Operator, Expression Operand)[] rest) : Expression
 {
-    public override Value Evaluate(RowEvaluation evaluation)
+    public override Value Evaluate(RowExpressionContext evaluation)
     {
         Value result = first.Evaluate(evaluation);
         foreach ((Operator sign, Expression operand) in rest)
@@ -73,15 +73,15 @@ internal sealed class CallExpression(Function function, Expression[] arguments) 
 {
     private const int ArgumentsOnStack = 8;
 
-    public override Value Evaluate(RowEvaluation evaluation)
+    public override Value Evaluate(RowExpressionContext evaluation)
     {
         var few = default(InlineArgumentBuffer);
         Span<Value> values = arguments.Length <= ArgumentsOnStack ? few[..arguments.Length] : new Value[arguments.Length];
-        long bytes = RowEvaluation.OperationBytes;
+        long bytes = RowExpressionContext.OperationBytes;
         for (int i = 0; i < values.Length; i++)
         {
             values[i] = arguments[i].Evaluate(evaluation);
-            bytes += RowEvaluation.OperationBytes + values[i].Length;
+            bytes += RowExpressionContext.OperationBytes + values[i].Length;
         }
 
         return evaluation.TrySpend(bytes) ? function(values, evaluation) : Value.Null;

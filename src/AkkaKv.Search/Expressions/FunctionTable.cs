@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Geo;
 namespace AkkaKv.Search.Expressions;
 
 /// <summary>A function that expressions can call. The arguments' bytes are already charged as work; the function must charge any further work.</summary>
-internal delegate Value Function(ReadOnlySpan<Value> arguments, RowEvaluation evaluation);
+internal delegate Value Function(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation);
 
 /// <summary>The functions of APPLY and FILTER expressions, by case-insensitive name.</summary>
 internal static class FunctionTable
@@ -77,7 +77,7 @@ internal static class FunctionTable
         UnixTime.TryRead(arguments[0], out DateTime time) && time >= DateTime.UnixEpoch ? Value.Of(compute(time)) : Value.Null);
 
     /// <summary>The distance between two points in meters, rounded to centimeters. Each point is one text "longitude,latitude" or two numbers.</summary>
-    private static Value GeoDistance(ReadOnlySpan<Value> arguments, RowEvaluation evaluation)
+    private static Value GeoDistance(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
     {
         int split = arguments.Length == 4 || (arguments.Length == 3 && arguments[0].TryGetNumber(out _)) ? 2 : 1;
         return Value.Of(ReadPoint(arguments[..split]) is { } from && ReadPoint(arguments[split..]) is { } to

@@ -22,9 +22,9 @@ internal enum Operator
 /// <summary>Evaluates the operators, with Redis's coercions.</summary>
 internal static class Operators
 {
-    public static Value Apply(Operator sign, in Value left, in Value right, RowEvaluation evaluation)
+    public static Value Apply(Operator sign, in Value left, in Value right, RowExpressionContext evaluation)
     {
-        if (!evaluation.TrySpend((long)RowEvaluation.OperationBytes + left.Length + right.Length))
+        if (!evaluation.TrySpend((long)RowExpressionContext.OperationBytes + left.Length + right.Length))
         {
             return Value.Null;
         }

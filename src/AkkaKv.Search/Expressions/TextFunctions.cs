@@ -11,18 +11,18 @@ internal static class TextFunctions
 
     private const int QuotedLengthMax = 64;
 
-    public static Value Lower(ReadOnlySpan<Value> arguments, RowEvaluation evaluation) => ChangeCase(arguments[0], 'A', evaluation);
+    public static Value Lower(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation) => ChangeCase(arguments[0], 'A', evaluation);
 
-    public static Value Upper(ReadOnlySpan<Value> arguments, RowEvaluation evaluation) => ChangeCase(arguments[0], 'a', evaluation);
+    public static Value Upper(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation) => ChangeCase(arguments[0], 'a', evaluation);
 
-    public static Value Length(ReadOnlySpan<Value> arguments, RowEvaluation evaluation) =>
+    public static Value Length(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation) =>
         AreTexts("strlen", arguments, evaluation) ? Value.Of(arguments[0].Length) : Value.Null;
 
-    public static Value StartsWith(ReadOnlySpan<Value> arguments, RowEvaluation evaluation) =>
+    public static Value StartsWith(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation) =>
         Value.Of(AreTexts("startswith", arguments, evaluation) && arguments[0].Bytes.StartsWith(arguments[1].Bytes));
 
     /// <summary><c>contains</c>: counts the occurrences of a substring, including overlapping ones.</summary>
-    public static Value Contains(ReadOnlySpan<Value> arguments, RowEvaluation evaluation)
+    public static Value Contains(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
     {
         ReadOnlySpan<byte> text = arguments[0].Bytes, sought = arguments[1].Bytes;
         if (!AreTexts("contains", arguments, evaluation) || !TrySpendOnSearch(text.Length, sought.Length, evaluation))
@@ -36,7 +36,7 @@ internal static class TextFunctions
         }
 
         int count = 0;
-        while (text.IndexOf(sought) is >= 0 and int found && evaluation.TrySpend(RowEvaluation.OperationBytes))
+        while (text.IndexOf(sought) is >= 0 and int found && evaluation.TrySpend(RowExpressionContext.OperationBytes))
         {
             count++;
             text = text[(found + 1)..];
@@ -46,7 +46,7 @@ internal static class TextFunctions
     }
 
     /// <summary>Extracts a substring. A negative offset counts from the end, and a negative length omits that many bytes at the end.</summary>
-    public static Value Substring(ReadOnlySpan<Value> arguments, RowEvaluation evaluation)
+    public static Value Substring(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
     {
         if (arguments[0].Kind != ValueKind.Text)
         {
@@ -66,7 +66,7 @@ internal static class TextFunctions
         return arguments[0].Slice(size - left, Math.Clamp((int)count < 0 ? left + (int)count : (int)count, 0, left));
     }
 
-    public static Value ToNumber(ReadOnlySpan<Value> arguments, RowEvaluation evaluation)
+    public static Value ToNumber(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
     {
         Value value = arguments[0];
         return value.TryGetNumber(out double number)
@@ -74,14 +74,14 @@ internal static class TextFunctions
             : evaluation.Fail($"to_number: cannot convert string '{(value.Kind == ValueKind.Text ? Quote(value.Bytes) : "(null)")}'");
     }
 
-    public static Value ToText(ReadOnlySpan<Value> arguments, RowEvaluation evaluation)
+    public static Value ToText(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
     {
         AppendText(arguments[0], evaluation.Texts);
         return evaluation.Texts.Finish();
     }
 
     /// <summary>The expression function <c>format</c>, which supports <c>%s</c> and <c>%%</c>.</summary>
-    public static Value Format(ReadOnlySpan<Value> arguments, RowEvaluation evaluation)
+    public static Value Format(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
     {
         if (!AreTexts("format", arguments[..1], evaluation))
         {
@@ -91,7 +91,7 @@ internal static class TextFunctions
         ValueWriter texts = evaluation.Texts;
         ReadOnlySpan<byte> format = arguments[0].Bytes;
         int next = 1;
-        while (format.IndexOf((byte)'%') is >= 0 and int found && evaluation.TrySpend(RowEvaluation.OperationBytes))
+        while (format.IndexOf((byte)'%') is >= 0 and int found && evaluation.TrySpend(RowExpressionContext.OperationBytes))
         {
             texts.Append(format[..found]);
             switch (format[(found + 1)..])
@@ -119,7 +119,7 @@ internal static class TextFunctions
     }
 
     /// <summary><c>split</c>: splits a text at any byte of the second argument, trims the bytes of the third from each item, and drops empty items.</summary>
-    public static Value Split(ReadOnlySpan<Value> arguments, RowEvaluation evaluation)
+    public static Value Split(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
     {
         ReadOnlySpan<byte> separators = arguments.Length > 1 ? arguments[1].Bytes : ","u8;
         ReadOnlySpan<byte> trimmed = arguments.Length > 2 ? arguments[2].Bytes : " "u8;
@@ -130,7 +130,7 @@ internal static class TextFunctions
         }
 
         int count = 0;
-        for (int start = 0; start < text.Length && count < SplitItemsMax && evaluation.TrySpend(RowEvaluation.OperationBytes);)
+        for (int start = 0; start < text.Length && count < SplitItemsMax && evaluation.TrySpend(RowExpressionContext.OperationBytes);)
         {
             int found = text.Bytes[start..].IndexOfAny(separators);
             int end = found < 0 ? text.Length : start + found;
@@ -148,7 +148,7 @@ internal static class TextFunctions
     }
 
     /// <summary>Fails the row if an argument is not a string.</summary>
-    public static bool AreTexts(string function, ReadOnlySpan<Value> arguments, RowEvaluation evaluation)
+    public static bool AreTexts(string function, ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
     {
         for (int i = 0; i < arguments.Length; i++)
         {
@@ -163,7 +163,7 @@ internal static class TextFunctions
     }
 
     // At worst the sought text is compared at every position, a vector of bytes at a time.
-    private static bool TrySpendOnSearch(long textLength, int soughtLength, RowEvaluation evaluation) =>
+    private static bool TrySpendOnSearch(long textLength, int soughtLength, RowExpressionContext evaluation) =>
         evaluation.TrySpend(Math.Max(textLength - soughtLength, 0) * (soughtLength / 32));
 
     private static string Quote(ReadOnlySpan<byte> text) => Encoding.Latin1.GetString(text[..Math.Min(text.Length, QuotedLengthMax)]);
@@ -181,7 +181,7 @@ internal static class TextFunctions
         }
     }
 
-    private static Value ChangeCase(in Value value, char firstLetter, RowEvaluation evaluation)
+    private static Value ChangeCase(in Value value, char firstLetter, RowExpressionContext evaluation)
     {
         if (value.Kind != ValueKind.Text)
         {

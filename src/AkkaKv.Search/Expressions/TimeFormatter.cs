@@ -6,11 +6,11 @@ namespace AkkaKv.Search.Expressions;
 /// <summary><c>timefmt</c>: C's strftime, with glibc's flags <c>-</c>, <c>_</c> and <c>0</c> for the padding.</summary>
 internal static class TimeFormatter
 {
-    public static Value Format(ReadOnlySpan<Value> arguments, RowEvaluation evaluation)
+    public static Value Format(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
     {
         ReadOnlySpan<byte> format = arguments.Length > 1 ? arguments[1].Bytes : "%FT%TZ"u8;
         if (!TextFunctions.AreTexts("timefmt", arguments[1..], evaluation) || format.IsEmpty
-            || !evaluation.TrySpend((long)format.Length * RowEvaluation.OperationBytes) || !UnixTime.TryRead(arguments[0], out DateTime time))
+            || !evaluation.TrySpend((long)format.Length * RowExpressionContext.OperationBytes) || !UnixTime.TryRead(arguments[0], out DateTime time))
         {
             return Value.Null;
         }

@@ -22,11 +22,11 @@ internal ref struct TimeParser
 
     private static ReadOnlySpan<byte> Blanks => " \t\n\v\f\r"u8;
 
-    public static Value Parse(ReadOnlySpan<Value> arguments, RowEvaluation evaluation)
+    public static Value Parse(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
     {
         var parser = new TimeParser(arguments[0].Bytes);
         return TextFunctions.AreTexts("parsetime", arguments, evaluation)
-            && evaluation.TrySpend((long)arguments[1].Length * RowEvaluation.OperationBytes) && parser.TryRead(arguments[1].Bytes)
+            && evaluation.TrySpend((long)arguments[1].Length * RowExpressionContext.OperationBytes) && parser.TryRead(arguments[1].Bytes)
             ? Value.Of(parser.ToSeconds())
             : Value.Null;
     }

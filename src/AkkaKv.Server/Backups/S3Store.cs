@@ -16,10 +16,10 @@ internal sealed class S3Store : IArchiveStore, IDisposable
 
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(15);
 
-    private readonly S3Calls _calls;
+    private readonly S3RequestRunner _calls;
     private readonly string _prefix;
 
-    private S3Store(S3Calls calls, string prefix) => (_calls, _prefix) = (calls, prefix);
+    private S3Store(S3RequestRunner calls, string prefix) => (_calls, _prefix) = (calls, prefix);
 
     public string Location => $"{Scheme}{_calls.Bucket}/{_prefix}".TrimEnd('/');
 
@@ -41,7 +41,7 @@ internal sealed class S3Store : IArchiveStore, IDisposable
         }
 
         region ??= Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION");
-        return new S3Store(new S3Calls(() => Connect(endpoint, credentials, region), parts[0], timeout ?? DefaultTimeout),
+        return new S3Store(new S3RequestRunner(() => Connect(endpoint, credentials, region), parts[0], timeout ?? DefaultTimeout),
             string.Concat(parts[1..].Select(part => $"{part}/")));
     }
 
@@ -69,7 +69,7 @@ internal sealed class S3Store : IArchiveStore, IDisposable
             {
                 BucketName = _calls.Bucket,
                 Key = _prefix + name,
-                InputStream = S3Calls.AsStream(bytes),
+                InputStream = S3RequestRunner.AsStream(bytes),
                 IfNoneMatch = "*",
                 UseChunkEncoding = false,
             }, limit);
@@ -94,7 +94,7 @@ internal sealed class S3Store : IArchiveStore, IDisposable
                 Key = _prefix + name,
                 ByteRange = offset > 0 ? new ByteRange($"bytes={offset}-") : null,
             };
-            return new Download(_calls, request.Key, await s3.GetObjectAsync(request, limit), offset);
+            return new S3ObjectDownload(_calls, request.Key, await s3.GetObjectAsync(request, limit), offset);
         }
         catch (AmazonS3Exception e) when (e.ErrorCode == "NoSuchKey")
         {
@@ -165,7 +165,7 @@ internal sealed class S3Store : IArchiveStore, IDisposable
         }
     }));
 
-    private sealed class Download(S3Calls calls, string key, GetObjectResponse response, long offset) : IDownload
+    private sealed class S3ObjectDownload(S3RequestRunner calls, string key, GetObjectResponse response, long offset) : IDownload
     {
         private const int ReadBytesMin = 256 * 1024;
 

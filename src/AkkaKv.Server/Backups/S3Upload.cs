@@ -8,7 +8,7 @@ using Amazon.S3.Model;
 namespace AkkaKv.Server.Backups;
 
 /// <summary>A multipart upload, or a single put if the first part is the last.</summary>
-internal sealed class S3Upload(S3Calls calls, string key) : IUpload
+internal sealed class S3Upload(S3RequestRunner calls, string key) : IUpload
 {
     private const int PartsMax = 10_000;
 
@@ -44,7 +44,7 @@ internal sealed class S3Upload(S3Calls calls, string key) : IUpload
             Key = key,
             UploadId = _uploadId,
             PartNumber = number,
-            InputStream = S3Calls.AsStream(part),
+            InputStream = S3RequestRunner.AsStream(part),
             UseChunkEncoding = false,
         };
         _parts.Add(await calls.RunAsync("write", key, part.Length, stop, async (s3, limit) =>
@@ -65,7 +65,7 @@ internal sealed class S3Upload(S3Calls calls, string key) : IUpload
     {
         if (_uploadId is null)
         {
-            var request = new PutObjectRequest { BucketName = calls.Bucket, Key = key, InputStream = S3Calls.AsStream(lastPart), UseChunkEncoding = false };
+            var request = new PutObjectRequest { BucketName = calls.Bucket, Key = key, InputStream = S3RequestRunner.AsStream(lastPart), UseChunkEncoding = false };
             await calls.RunAsync("write", key, lastPart.Length, stop, (s3, limit) => s3.PutObjectAsync(request, limit));
             return;
         }

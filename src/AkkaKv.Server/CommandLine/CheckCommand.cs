@@ -44,7 +44,7 @@ internal static class CheckCommand
 
             return loaded;
         }
-        catch (TlsFailure failure)
+        catch (TlsConfigurationException failure)
         {
             return loaded with
             {

@@ -52,7 +52,7 @@ internal sealed class TlsOptions
             tls = files.HasAuthorities ? new TlsContext(files) : null;
             return null;
         }
-        catch (TlsFailure failure)
+        catch (TlsConfigurationException failure)
         {
             tls = null;
             return $"{_prefix}{failure.Setting}: {failure.Message}";

@@ -19,8 +19,8 @@ internal sealed record BackupOptions(string Program, string[] Parts, int Keys, i
     {
         ["wait"] = BackupImpactBenchmark.MeasureWaits,
         ["follow"] = BackupImpactBenchmark.MeasureFollower,
-        ["restore"] = BackupToolCosts.MeasureRestore,
-        ["memory"] = BackupToolCosts.MeasureMemory,
+        ["restore"] = BackupToolCostBenchmark.MeasureRestore,
+        ["memory"] = BackupToolCostBenchmark.MeasureMemory,
     };
 
     /// <exception cref="FormatException">An argument is unknown or lacks its value.</exception>

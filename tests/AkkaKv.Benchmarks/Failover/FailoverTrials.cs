@@ -94,7 +94,7 @@ internal sealed class FailoverTrials : IDisposable
 
         if (options.RedisTrials > 0)
         {
-            RedisTrials.Execute(options, network);
+            RedisFailoverTrials.Execute(options, network);
         }
     }
 

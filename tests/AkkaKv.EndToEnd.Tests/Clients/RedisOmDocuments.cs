@@ -10,7 +10,7 @@ internal sealed class RedisOmDocuments(RedisConnectionProvider provider)
 {
     private static readonly Guid Account = new("0f8fad5b-d9cb-469f-a165-70867728950e");
 
-    private IRedisCollection<Customer> Customers => provider.RedisCollection<Customer>();
+    private IRedisCollection<SampleCustomer> Customers => provider.RedisCollection<SampleCustomer>();
 
     public async Task UseAllAsync()
     {
@@ -21,12 +21,12 @@ internal sealed class RedisOmDocuments(RedisConnectionProvider provider)
 
     private static DateTime Year(int year) => new(year, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
-    private static string Ids(IEnumerable<Customer> customers) => string.Concat(customers.Select(customer => customer.Id).Order());
+    private static string Ids(IEnumerable<SampleCustomer> customers) => string.Concat(customers.Select(customer => customer.Id).Order());
 
     /// <summary>Inserts the documents first, and creates the index afterwards.</summary>
     private async Task CreateAsync()
     {
-        Customer[] customers =
+        SampleCustomer[] customers =
         [
             new()
             {
@@ -49,13 +49,13 @@ internal sealed class RedisOmDocuments(RedisConnectionProvider provider)
             },
             new() { Id = "d", Email = "dan@example.org", Since = Year(2024), Tags = ["new"] },
         ];
-        foreach (Customer customer in customers)
+        foreach (SampleCustomer customer in customers)
         {
             await Customers.InsertAsync(customer);
         }
 
-        Assert.True(await provider.Connection.CreateIndexAsync(typeof(Customer)));
-        Assert.False(await provider.Connection.CreateIndexAsync(typeof(Customer)));
+        Assert.True(await provider.Connection.CreateIndexAsync(typeof(SampleCustomer)));
+        Assert.False(await provider.Connection.CreateIndexAsync(typeof(SampleCustomer)));
     }
 
     private async Task SearchAsync()
@@ -76,7 +76,7 @@ internal sealed class RedisOmDocuments(RedisConnectionProvider provider)
             ["cleo@example.org", "bob@example.com"],
             Customers.OrderByDescending(customer => customer.Since).Skip(1).Take(2).Select(customer => customer.Email).ToList());
 
-        List<AggregationResult<Customer>> cities = await provider.AggregationSet<Customer>()
+        List<AggregationResult<SampleCustomer>> cities = await provider.AggregationSet<SampleCustomer>()
             .GroupBy(row => row.RecordShell!.Home!.City).Average(row => row.RecordShell!.Home!.Floor).OrderByDescending(row => row["Home_City"]).Take(2)
             .ToListAsync();
         Assert.Equal([("Potsdam", 0), ("Berlin", 5)], cities.Select(row => (row["Home_City"].ToString(), (int)row["Home_Floor_AVG"])));
@@ -85,8 +85,8 @@ internal sealed class RedisOmDocuments(RedisConnectionProvider provider)
     private async Task ChangeAsync()
     {
         // Redis.OM saves an update with a Lua script that writes each changed path.
-        IRedisCollection<Customer> customers = Customers;
-        Customer ann = await customers.FirstAsync(customer => customer.Email == "ann.lee@example.com");
+        IRedisCollection<SampleCustomer> customers = Customers;
+        SampleCustomer ann = await customers.FirstAsync(customer => customer.Email == "ann.lee@example.com");
         ann.Tags.Remove("new");
         ann.Tags.Add("loyal");
         ann.Home!.City = "Paris";
@@ -94,15 +94,15 @@ internal sealed class RedisOmDocuments(RedisConnectionProvider provider)
         Assert.Equal("d", Ids(Customers.Where(customer => customer.Tags.Contains("new"))));
         Assert.Equal("a", Ids(Customers.Where(customer => customer.Tags.Contains("loyal") && customer.Home!.City == "Paris")));
 
-        Assert.True(await provider.Connection.DropIndexAsync(typeof(Customer)));
+        Assert.True(await provider.Connection.DropIndexAsync(typeof(SampleCustomer)));
         Assert.Equal(["boots", "tent"], (await Customers.FindByIdAsync("a"))!.Orders.Select(order => order.Item));
-        Assert.True(await provider.Connection.CreateIndexAsync(typeof(Customer)));
-        Assert.True(provider.Connection.DropIndexAndAssociatedRecords(typeof(Customer)));
+        Assert.True(await provider.Connection.CreateIndexAsync(typeof(SampleCustomer)));
+        Assert.True(provider.Connection.DropIndexAndAssociatedRecords(typeof(SampleCustomer)));
         Assert.Null(await Customers.FindByIdAsync("a"));
     }
 
     [Document(StorageType = StorageType.Json, IndexName = "om-customers", Prefixes = ["om-customer"])]
-    public sealed class Customer
+    public sealed class SampleCustomer
     {
         [RedisIdField]
         public string Id { get; set; } = "";

@@ -11,14 +11,14 @@ internal sealed class CommandGenerator(int seed, Func<ArgumentPool, IEnumerable<
     private readonly ArgumentPool _pool = new(new Random(seed), peer);
 
     /// <summary>About <paramref name="count"/> commands; transactions stay together in one step.</summary>
-    public List<Step> Steps(int count)
+    public List<RequestStep> Steps(int count)
     {
-        List<Step> steps = [];
+        List<RequestStep> steps = [];
         for (int made = 0; made < count;)
         {
-            Step step = _pool.Chance(3) ? Transaction()
-                : _pool.Chance(4) ? new Step([new Request([_pool.Word("SELECT"), _pool.Chance(95) ? _pool.Number(0, 4) : _pool.OddNumber()])])
-                : new Step([Command()]);
+            RequestStep step = _pool.Chance(3) ? Transaction()
+                : _pool.Chance(4) ? new RequestStep([new Request([_pool.Word("SELECT"), _pool.Chance(95) ? _pool.Number(0, 4) : _pool.OddNumber()])])
+                : new RequestStep([Command()]);
             steps.Add(step);
             made += step.Requests.Count;
         }
@@ -26,7 +26,7 @@ internal sealed class CommandGenerator(int seed, Func<ArgumentPool, IEnumerable<
         return steps;
     }
 
-    private Step Transaction()
+    private RequestStep Transaction()
     {
         List<Request> requests = [Request.Of("MULTI")];
         for (int left = _pool.Random.Next(6); left > 0; left--)
@@ -39,7 +39,7 @@ internal sealed class CommandGenerator(int seed, Func<ArgumentPool, IEnumerable<
         }
 
         requests.Add(Request.Of(_pool.Chance(85) ? "EXEC" : "DISCARD"));
-        return new Step(requests);
+        return new RequestStep(requests);
     }
 
     private Request Command()

@@ -37,7 +37,7 @@ internal sealed class DifferentialRun : IDisposable
     }
 
     /// <summary>Describes the first difference in replies, propagated commands or final data; null if there is none.</summary>
-    public string? Difference(IReadOnlyList<Step> steps)
+    public string? Difference(IReadOnlyList<RequestStep> steps)
     {
         string end = $"~end of run {++_run}~";
         _control.Execute([Request.Of("FLUSHALL")]);

@@ -51,10 +51,10 @@ internal static class DifferentialTest
         int rounds = RoundsOr(RoundsDefault);
         for (int round = 0; round < rounds; round++)
         {
-            List<Step> steps = new CommandGenerator(seed + (SeedsPerRound * round), commands, peer).Steps(count);
+            List<RequestStep> steps = new CommandGenerator(seed + (SeedsPerRound * round), commands, peer).Steps(count);
             if (run.Difference(steps) is { } difference)
             {
-                List<Step> shortest = Shrinker.Shrink(steps, candidate => run.Difference(candidate) is not null);
+                List<RequestStep> shortest = Shrinker.Shrink(steps, candidate => run.Difference(candidate) is not null);
                 Assert.Fail($"Seed {seed}, round {round}, RESP{respVersion}: {run.Difference(shortest) ?? difference}\nShortest failing commands:\n  "
                     + string.Join("\n  ", shortest.SelectMany(step => step.Requests)));
             }

@@ -68,13 +68,13 @@ public sealed class NewerCommandDifferentialTests
     {
         using RealRedis redis = new(peer);
         using NewerCommandComparison run = new(redis, respVersion, letters);
-        string? Difference(IEnumerable<Step> steps) => run.Difference([.. steps.SelectMany(step => step.Requests)]);
+        string? Difference(IEnumerable<RequestStep> steps) => run.Difference([.. steps.SelectMany(step => step.Requests)]);
         for (int round = 0; round < DifferentialTest.RoundsOr(RoundsDefault); round++)
         {
-            List<Step> steps = [.. Draw(peer, (seed * 1000) + round, commands).Where(IsComparable).Select(request => new Step([request]))];
+            List<RequestStep> steps = [.. Draw(peer, (seed * 1000) + round, commands).Where(IsComparable).Select(request => new RequestStep([request]))];
             if (Difference(steps) is { } difference)
             {
-                List<Step> shortest = Shrinker.Shrink(steps, candidate => Difference(candidate) is not null);
+                List<RequestStep> shortest = Shrinker.Shrink(steps, candidate => Difference(candidate) is not null);
                 Assert.Fail($"Seed {seed}, round {round}: {Difference(shortest) ?? difference}\nShortest failing commands:\n  " + string.Join(
                     "\n  ", shortest.Select(step => step.Requests[0])));
             }

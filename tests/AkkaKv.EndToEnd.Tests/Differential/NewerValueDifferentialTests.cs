@@ -107,7 +107,7 @@ public sealed class NewerValueDifferentialTests
         using DifferentialRun run = new(redis, respVersion: 3, ["ZRANGE", "0", "-1", "WITHSCORES"]);
         IEnumerable<Request> requests = numbers.Select(number => Request.Of("ZADD", "z", number, number))
             .Concat(numbers.Take(300).Concat(["inf", "-inf", "nan", "1e23"]).Select(number => Request.Of("EVAL", Script, "0", number)));
-        string? difference = run.Difference([new Step([.. requests])]);
+        string? difference = run.Difference([new RequestStep([.. requests])]);
         Assert.True(difference is null, difference);
     }
 

@@ -80,7 +80,7 @@ public sealed class Redis8StreamDifferentialTests
     {
         ArgumentPool pool = new(new Random(seed), ReferenceServer.Redis88);
         List<Request> requests = [];
-        foreach (Step step in new CommandGenerator(seed, [.. StreamGenerators.All, .. StreamGenerators.Newer], ReferenceServer.Redis88).Steps(CommandsPerRound))
+        foreach (RequestStep step in new CommandGenerator(seed, [.. StreamGenerators.All, .. StreamGenerators.Newer], ReferenceServer.Redis88).Steps(CommandsPerRound))
         {
             // Skip OBJECT: this test is not about the encodings of other types.
             requests.AddRange(step.Requests.Where(request => request.Name != "OBJECT"));

@@ -41,4 +41,4 @@ internal sealed record Request(byte[][] Arguments)
 }
 
 /// <summary>One command or a whole transaction. It is kept or removed as a unit when a failing test case is shrunk.</summary>
-internal sealed record Step(IReadOnlyList<Request> Requests);
+internal sealed record RequestStep(IReadOnlyList<Request> Requests);

@@ -37,7 +37,7 @@ public sealed class ScriptDifferentialTests
         // For servers newer than Redis 7.0, the replication stream is replayed and compared with the data. So skip scripts that turn replication off with REPL_NONE.
         IEnumerable<string> scripts = ReadScripts(file)
             .Where(script => peer == ReferenceServer.Redis70 || !script.Contains("REPL_NONE", StringComparison.Ordinal));
-        Step[] steps = [.. scripts.Select(script => new Step([Request.Of("EVAL", script, "2", "k1", "k2", "first", "2")]))];
+        RequestStep[] steps = [.. scripts.Select(script => new RequestStep([Request.Of("EVAL", script, "2", "k1", "k2", "first", "2")]))];
         if (run.Difference(steps) is null)
         {
             return;
@@ -71,7 +71,7 @@ public sealed class ScriptDifferentialTests
     private static void CompareFunctions(ReferenceServer peer, int respVersion)
     {
         using RealRedis redis = new(peer);
-        Step[] steps = [.. FunctionCommands.Select(arguments => new Step([Request.Of(arguments)]))];
+        RequestStep[] steps = [.. FunctionCommands.Select(arguments => new RequestStep([Request.Of(arguments)]))];
         string? difference = new DifferentialRun(redis, respVersion, ["GET"]).Difference(steps);
         Assert.True(difference is null, difference);
     }

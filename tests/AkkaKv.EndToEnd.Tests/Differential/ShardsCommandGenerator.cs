@@ -14,7 +14,7 @@ internal sealed class ShardsCommandGenerator(int seed)
 
     private readonly Random _random = new(seed);
 
-    public List<Step> Steps(int count) =>
+    public List<RequestStep> Steps(int count) =>
     [
         .. new CommandGenerator(seed, [
             .. StringGenerators.All, .. BitmapGenerators.All, .. KeyGenerators.All, .. ListGenerators.All, .. SetGenerators.All, .. SortedSetGenerators.All,
@@ -24,7 +24,7 @@ internal sealed class ShardsCommandGenerator(int seed)
             .Select(Together),
     ];
 
-    private Step Together(Step step)
+    private RequestStep Together(RequestStep step)
     {
         if (_random.Next(5) == 0)
         {
@@ -32,7 +32,7 @@ internal sealed class ShardsCommandGenerator(int seed)
         }
 
         byte[] tag = ArgumentPool.Bytes(Tags[_random.Next(Tags.Length)]);
-        return new Step([.. step.Requests.Select(request => With(tag, request))]);
+        return new RequestStep([.. step.Requests.Select(request => With(tag, request))]);
     }
 
     private static Request With(byte[] tag, Request request)

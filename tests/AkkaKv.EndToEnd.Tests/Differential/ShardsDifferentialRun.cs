@@ -17,7 +17,7 @@ internal sealed class ShardsDifferentialRun(int redisPort, int routerPort, int r
     public int Crossing { get; private set; }
 
     /// <summary>Runs the steps, and describes the first difference in replies or final data; null if there is none.</summary>
-    public string? Difference(IReadOnlyList<Step> steps)
+    public string? Difference(IReadOnlyList<RequestStep> steps)
     {
         using RawConnection redis = new(redisPort);
         using RawConnection router = new(routerPort);

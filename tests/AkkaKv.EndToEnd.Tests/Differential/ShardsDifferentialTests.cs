@@ -20,10 +20,10 @@ public sealed class ShardsDifferentialTests(SharedShards shared)
         int rounds = DifferentialTest.RoundsOr(RoundsDefault);
         for (int round = 0; round < rounds; round++)
         {
-            List<Step> steps = new ShardsCommandGenerator((seed * 1000) + round).Steps(CommandsPerRound);
+            List<RequestStep> steps = new ShardsCommandGenerator((seed * 1000) + round).Steps(CommandsPerRound);
             if (run.Difference(steps) is { } difference)
             {
-                List<Step> shortest = Shrinker.Shrink(steps, candidate => run.Difference(candidate) is not null);
+                List<RequestStep> shortest = Shrinker.Shrink(steps, candidate => run.Difference(candidate) is not null);
                 Assert.Fail($"Seed {seed}, round {round}, RESP{respVersion}: {run.Difference(shortest) ?? difference}\nShortest failing commands:\n  "
                     + string.Join("\n  ", shortest.SelectMany(step => step.Requests)));
             }

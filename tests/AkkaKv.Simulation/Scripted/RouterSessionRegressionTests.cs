@@ -27,17 +27,17 @@ public sealed class RouterSessionRegressionTests(ITestOutputHelper output) : Ses
 
     [Fact]
     public void A_move_invalidates_no_single_keys() => PlayAgainAndAgain(
-        Shards, Disturbance.Moves, upheavals => upheavals.Repeat(50, upheavals.MoveSlot), "0: MSET {a}n0 1 {b}n0 1 {c}n0 1",
+        Shards, ClusterDisturbance.Moves, upheavals => upheavals.Repeat(50, upheavals.MoveSlot), "0: MSET {a}n0 1 {b}n0 1 {c}n0 1",
         "1: HELLO 3 | CLIENT TRACKING ON BCAST", "1: PING", "0: PING");
 
     [Fact]
     public void A_handover_closes_no_subscriber_and_shows_no_replica() => PlayAgainAndAgain(
-        OneMaster, Disturbance.Handovers, upheavals => upheavals.Repeat(100, upheavals.HandOver),
+        OneMaster, ClusterDisturbance.Handovers, upheavals => upheavals.Repeat(100, upheavals.HandOver),
         "0: SUBSCRIBE news", "1: HELLO 3", "0: INCR n | INCR n | CLIENT GETNAME");
 
-    private void Play(ClusterOptions cluster, params string[] turns) => Compare(cluster, Disturbance.None, _ => { }, [1], (_, _) => SessionStep.Parse(turns));
+    private void Play(ClusterOptions cluster, params string[] turns) => Compare(cluster, ClusterDisturbance.None, _ => { }, [1], (_, _) => SessionStep.Parse(turns));
 
     /// <summary>Repeats a session's last two pipelines for long enough that cluster disturbances fall between them.</summary>
-    private void PlayAgainAndAgain(ClusterOptions cluster, Disturbance disturbance, Action<ClusterDisturbances> begin, params string[] turns) =>
+    private void PlayAgainAndAgain(ClusterOptions cluster, ClusterDisturbance disturbance, Action<ClusterDisturbances> begin, params string[] turns) =>
         Compare(cluster, disturbance, begin, [1], (_, _) => SessionStep.Parse([.. turns, .. Enumerable.Repeat(turns[^2..], 600).SelectMany(last => last)]));
 }

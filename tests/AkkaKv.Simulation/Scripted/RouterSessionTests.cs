@@ -15,10 +15,10 @@ public sealed class RouterSessionTests(ITestOutputHelper output) : SessionTest(o
 
     [Fact]
     public void Clients_notice_nothing_of_slots_that_move() =>
-        Compare(Shards, Disturbance.Moves, upheavals => upheavals.Repeat(100, upheavals.MoveSlot));
+        Compare(Shards, ClusterDisturbance.Moves, upheavals => upheavals.Repeat(100, upheavals.MoveSlot));
 
     [Fact]
-    public void Clients_notice_nothing_of_a_cluster_that_grows_and_is_drained() => Compare(Shards, Disturbance.Moves, upheavals =>
+    public void Clients_notice_nothing_of_a_cluster_that_grows_and_is_drained() => Compare(Shards, ClusterDisturbance.Moves, upheavals =>
     {
         upheavals.Repeat(300, upheavals.Grow);
         upheavals.Repeat(1_500, upheavals.DrainOrRefill);
@@ -26,10 +26,10 @@ public sealed class RouterSessionTests(ITestOutputHelper output) : SessionTest(o
 
     [Fact]
     public void Clients_notice_nothing_of_a_single_master_that_hands_over() =>
-        Compare(OneMaster with { HasPassword = true }, Disturbance.Handovers, upheavals => upheavals.Repeat(400, upheavals.HandOver));
+        Compare(OneMaster with { HasPassword = true }, ClusterDisturbance.Handovers, upheavals => upheavals.Repeat(400, upheavals.HandOver));
 
     [Fact]
-    public void Clients_notice_nothing_of_masters_that_hand_over_while_slots_move() => Compare(Shards, Disturbance.Handovers, upheavals =>
+    public void Clients_notice_nothing_of_masters_that_hand_over_while_slots_move() => Compare(Shards, ClusterDisturbance.Handovers, upheavals =>
     {
         upheavals.Repeat(400, upheavals.HandOver);
         upheavals.Repeat(200, upheavals.MoveSlot);
@@ -37,12 +37,12 @@ public sealed class RouterSessionTests(ITestOutputHelper output) : SessionTest(o
 
     [Fact]
     public void Clients_get_only_documented_errors_when_masters_are_killed() =>
-        Compare(Shards with { DownAfterMs = 500 }, Disturbance.Crashes, upheavals => upheavals.Repeat(500, upheavals.KillMaster));
+        Compare(Shards with { DownAfterMs = 500 }, ClusterDisturbance.Crashes, upheavals => upheavals.Repeat(500, upheavals.KillMaster));
 
     private static int Setting(string variable, int otherwise) =>
         int.TryParse(Environment.GetEnvironmentVariable(variable), out var wanted) ? wanted : otherwise;
 
-    private void Compare(ClusterOptions cluster, Disturbance disturbance, Action<ClusterDisturbances> begin) => Compare(
+    private void Compare(ClusterOptions cluster, ClusterDisturbance disturbance, Action<ClusterDisturbances> begin) => Compare(
         cluster, disturbance, begin, Enumerable.Range(Setting("DIFFERENTIAL_FIRST_SESSION", 1), Setting("DIFFERENTIAL_SESSIONS", SessionsDefault)),
         SessionGenerator.Draw);
 }

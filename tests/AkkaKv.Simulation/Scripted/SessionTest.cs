@@ -37,7 +37,7 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
     private readonly ITestOutputHelper _output = output;
 
     /// <summary>Plays sessions one after the other, during the disturbances that <c>begin</c> starts.</summary>
-    private protected void Compare(ClusterOptions cluster, Disturbance disturbance, Action<ClusterDisturbances> begin, IEnumerable<int> seeds,
+    private protected void Compare(ClusterOptions cluster, ClusterDisturbance disturbance, Action<ClusterDisturbances> begin, IEnumerable<int> seeds,
         Func<int, SessionOptions, List<SessionStep>> draw)
     {
         using var single = new ClusterSimulation(SingleNode with { HasPassword = cluster.HasPassword }, new SimulationRandom(1), TraceLevel.None);
@@ -98,7 +98,7 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
         // Requests of a session that was cut short may still be on their way, and would show in the next.
         if (difference is not null)
         {
-            World.Run(options.Disturbance == Disturbance.Crashes ? 3_000 : 150);
+            World.Run(options.Disturbance == ClusterDisturbance.Crashes ? 3_000 : 150);
         }
 
         return (difference, run.Played, run.Requests);

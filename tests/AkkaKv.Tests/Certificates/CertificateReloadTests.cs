@@ -53,7 +53,7 @@ public sealed class CertificateReloadTests : IDisposable
         };
         damage();
         _process.Poll();
-        Assert.Throws<TlsFailure>(() => _process.Tls.Change(files with { SessionCaching = false }));
+        Assert.Throws<TlsConfigurationException>(() => _process.Tls.Change(files with { SessionCaching = false }));
         Assert.Equal("CN=node", _process.Subject);
         Assert.Contains(reason, Assert.Single(_process.Lines));
         Assert.Contains(reason, _process.Report.ReloadProblem);

@@ -67,7 +67,7 @@ internal sealed class ClusterFactsBuilder
         var views = Three.Except(_deadSentinels)
             .Select(i => new SentinelOutlook([shard], []) { Self = _sentinels[i], Voters = _sentinels, HasShards = true, MapVersion = 1 })
             .Select(view => OutlookJson.TryRead(OutlookJson.Write(_changes.Aggregate(view, (changed, change) => change(changed))))!);
-        return Diagnosis.Of(new HealthCheckInput("asked", 1_000_000, Own, [.. views]) { ExpectsSentinels = true });
+        return ClusterStatusBuilder.Of(new HealthCheckInput("asked", 1_000_000, Own, [.. views]) { ExpectsSentinels = true });
     }
 
     private ClusterFactsBuilder Do(Action change)

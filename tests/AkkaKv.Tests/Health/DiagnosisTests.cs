@@ -106,7 +106,7 @@ public sealed class DiagnosisTests
     [InlineData("role:slave\r\nmaster_host:b\r\nmaster_port:1\r\nmaster_link_status:down", "Down master_down no_failover node_down", 2)]
     public void A_server_without_sentinels_is_one_shard_and_never_healthy(string info, string verdict, int nodes)
     {
-        var status = Diagnosis.Of(
+        var status = ClusterStatusBuilder.Of(
             new HealthCheckInput("a", 0, new NodeReport { Data = new(info, 0, 0, 0) }, []) { ShardName = "a", Address = new HostPort("a", 1) });
 
         Assert.Equal((verdict, nodes), (VerdictOf(status), status.Shards.Single().Nodes.Length));

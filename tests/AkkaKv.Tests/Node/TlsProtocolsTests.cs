@@ -18,7 +18,7 @@ public sealed class TlsProtocolsTests
     [InlineData("TLSv1.2,TLSv1.3")]
     [InlineData("SSLv3")]
     public void Old_and_unknown_versions_are_errors(string text) =>
-        Assert.Equal("protocols", Assert.Throws<TlsFailure>(() => TlsProtocols.Versions(text)).Setting);
+        Assert.Equal("protocols", Assert.Throws<TlsConfigurationException>(() => TlsProtocols.Versions(text)).Setting);
 
     [Theory]
     [InlineData("ECDHE-RSA-AES128-GCM-SHA256", TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256)]
@@ -40,7 +40,7 @@ public sealed class TlsProtocolsTests
     [InlineData("!aNULL")]
     [InlineData("ECDHE-RSA-ROT13")]
     public void Groups_and_unknown_ciphers_are_errors(string name) =>
-        Assert.Equal("ciphers", Assert.Throws<TlsFailure>(() => TlsProtocols.Suites(name, "")).Setting);
+        Assert.Equal("ciphers", Assert.Throws<TlsConfigurationException>(() => TlsProtocols.Suites(name, "")).Setting);
 
     [Fact]
     public void Without_names_the_system_chooses() => Assert.Null(TlsProtocols.Suites("", ""));

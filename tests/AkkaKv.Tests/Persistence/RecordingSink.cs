@@ -108,7 +108,7 @@ internal sealed class RecordingSink : IRdbSink
         var entries = Entries(listpack);
         for (var index = 1; index < entries.Length; index += 2)
         {
-            Assert.True(ScoreText.TryParse(Encoding.Latin1.GetBytes(entries[index]), out var score));
+            Assert.True(SortedSetScoreParser.TryParse(Encoding.Latin1.GetBytes(entries[index]), out var score));
             entries[index] = Score(score);
         }
 

@@ -10,8 +10,8 @@ namespace AkkaKv.Backup.Archives.Format;
 /// <param name="Chains">The backup chains (a snapshot and its log) whose logs may still grow.</param>
 /// <param name="EndedChains">The backup chains whose logs have ended, in the order in which they ended.</param>
 internal sealed record Manifest(
-    long Sequence, int Run, string Writer, string ClusterId, PagedList<RestorePoint> Points, PagedList<RestorePeriod> Periods, StoredChain[] Chains,
-    PagedList<StoredChain> EndedChains)
+    long Sequence, int Run, string Writer, string ClusterId, ManifestPagedList<RestorePoint> Points, ManifestPagedList<RestorePeriod> Periods, StoredChain[] Chains,
+    ManifestPagedList<StoredChain> EndedChains)
 {
     public static Manifest Empty { get; } = new(0, 0, "", "", new([], []), new([], []), [], new([], []));
 
@@ -21,10 +21,10 @@ internal sealed record Manifest(
 /// <summary>
 /// A list whose older items are stored in separate files (pages), so that the manifest stays small however long the list is. Each page is itself such a list.
 /// </summary>
-internal sealed record PagedList<T>(PageLink[] Pages, T[] Items);
+internal sealed record ManifestPagedList<T>(ManifestPageLink[] Pages, T[] Items);
 
 /// <summary>A reference to a page, a file that holds older items of a list in the backup manifest. Pages form a tree; the reference has the page's height in that tree, and the smallest and largest key of the items below it.</summary>
-internal sealed record PageLink(StoredFile File, int Level, long Min, long Max);
+internal sealed record ManifestPageLink(StoredFile File, int Level, long Min, long Max);
 
 /// <summary>The name, size and checksum of a file in a backup archive. The name is relative to the folder of the backup chain or manifest list that the file belongs to.</summary>
 internal sealed record StoredFile(string Name, long Bytes, string Sha256);
@@ -45,7 +45,7 @@ internal sealed record RestorePeriod(long FromMs, long ToMs, int Shards)
 
 /// <summary>A <see cref="BackupChain"/> with its files, and the times of the first and last restore point that refer to it.</summary>
 internal sealed record StoredChain(
-    string Id, string Shard, long BaseOffset, StoredFile Base, StreamPosition End, PagedList<LogSegment> Log, PagedList<DatabaseEvent> Events,
+    string Id, string Shard, long BaseOffset, StoredFile Base, StreamPosition End, ManifestPagedList<LogSegment> Log, ManifestPagedList<DatabaseEvent> Events,
     string? Replaces = null, long? FirstPointMs = null, long? LastPointMs = null)
 {
     public long CountBytes() => Base.Bytes + End.Offset - BaseOffset;

@@ -1,11 +1,11 @@
 namespace AkkaKv.Backup.Archives.Format;
 
 /// <summary>Describes one kind of list in a backup manifest, whose older items are stored in separate files (pages): the number of items per page, the items' search keys, and how items are validated when read.</summary>
-internal sealed record PagedListType<T>(int PageItems, Func<T, (long Min, long Max)> Keys, Func<T, bool> IsValidItem)
+internal sealed record ManifestPagedListType<T>(int PageItems, Func<T, (long Min, long Max)> Keys, Func<T, bool> IsValidItem)
 {
     private const int LevelMax = 16;
 
-    public bool IsValid(PagedList<T> list) =>
+    public bool IsValid(ManifestPagedList<T> list) =>
         list.Pages.All(page => page.Level is >= 0 and <= LevelMax && page.Min <= page.Max && ManifestListTypes.IsValid(page.File, ManifestJson.BytesMax))
             && list.Items.All(IsValidItem);
 }
@@ -16,20 +16,20 @@ internal static class ManifestListTypes
     /// <summary>The largest valid offset or size, chosen so that their sums cannot overflow.</summary>
     private const long OffsetMax = 1L << 60;
 
-    public static PagedListType<RestorePoint> Points { get; } = new(
+    public static ManifestPagedListType<RestorePoint> Points { get; } = new(
         256, point => (point.TimeMs, point.TimeMs), point => IsTime(point.TimeMs) && point.Shards.All(shard => IsOffset(shard.Offset)));
 
-    public static PagedListType<RestorePeriod> Periods { get; } = new(
+    public static ManifestPagedListType<RestorePeriod> Periods { get; } = new(
         64, period => (period.FromMs, period.ToMs), period => IsTime(period.FromMs) && IsTime(period.ToMs));
 
-    public static PagedListType<LogSegment> Segments { get; } = new(
+    public static ManifestPagedListType<LogSegment> Segments { get; } = new(
         32, segment => (segment.Offset, segment.End() - 1),
         segment => IsOffset(segment.Offset) && segment.File.Bytes > 0 && IsValid(segment.File, LogSegment.BytesMax));
 
-    public static PagedListType<DatabaseEvent> Events { get; } = new(
+    public static ManifestPagedListType<DatabaseEvent> Events { get; } = new(
         64, item => (item.Offset, item.Offset), item => IsTime(item.TimeMs) && item.Databases.All(database => database >= 0));
 
-    public static PagedListType<StoredChain> Chains { get; } = new(
+    public static ManifestPagedListType<StoredChain> Chains { get; } = new(
         16, chain => (ArchiveNames.KeyOf(chain.Id), ArchiveNames.KeyOf(chain.Id)), IsValid);
 
     public static bool IsValid(Manifest manifest) =>

@@ -7,7 +7,7 @@ namespace AkkaKv.Backup.Archives.Writing;
 /// Stores batches, one at a time: first the data, then the manifest. Files are deleted in the background, once neither the manifest nor its fallback copy
 /// refers to them.
 /// </summary>
-internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, PageWriter pages, ArchiveOptions options, CancellationToken stop)
+internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, ManifestPageWriter pages, ArchiveOptions options, CancellationToken stop)
 {
     private const long SpareIntervalMs = 10_000;
     private const long PruneIntervalMinMs = 1_000;

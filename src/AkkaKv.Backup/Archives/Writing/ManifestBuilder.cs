@@ -3,7 +3,7 @@ using AkkaKv.Backup.Archives.Format;
 namespace AkkaKv.Backup.Archives.Writing;
 
 /// <summary>Builds a backup's next manifest. It stores the new log segments and the files for older manifest entries, and records which files are no longer needed.</summary>
-internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, CancellationToken stop)
+internal sealed class ManifestBuilder(BackupFolder backup, ManifestPageWriter pages, CancellationToken stop)
 {
     /// <summary>
     /// A log segment below this size is replaced by one that also has the next commands, so that a rarely written shard does not leave one file per command.
@@ -125,7 +125,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
         };
     }
 
-    private async Task<PagedList<LogSegment>> ExtendLogAsync(string folder, StoredChain chain, List<PooledBytes> buffers)
+    private async Task<ManifestPagedList<LogSegment>> ExtendLogAsync(string folder, StoredChain chain, List<PooledBytes> buffers)
     {
         var (segments, offset) = (chain.Log.Items.ToList(), chain.End.Offset);
         if (_smallSegments.Remove(chain.Id, out var small) && buffers[0].Length < SmallSegmentBytes)

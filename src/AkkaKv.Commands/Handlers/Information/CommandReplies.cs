@@ -147,7 +147,7 @@ internal static class CommandReplies
         }
 
         var keys = new List<(int Position, KeySpec Spec)>();
-        GetKeysExtraction.Find(row, asked, keys);
+        GetKeysCommandKeyFinder.Find(row, asked, keys);
         if (keys.Count == 0 && !row.Has(CommandFlags.NoMandatoryKeys))
         {
             reply.Error("ERR Invalid arguments specified for command"u8);

@@ -106,14 +106,14 @@ internal static class RenameAndCopyCommands
             return;
         }
 
-        if (!CopyAsRestore.TryPrepare(context, context.Database.Find(from), out ReadOnlyMemory<byte> payload))
+        if (!CopyAsRestorePropagation.TryPrepare(context, context.Database.Find(from), out ReadOnlyMemory<byte> payload))
         {
             return;
         }
 
         DataType? before = context.TypeAt(target, to);
         context.Database.CopyTo(from, target, to);
-        CopyAsRestore.Propagate(context, target, to, payload.Span);
+        CopyAsRestorePropagation.Propagate(context, target, to, payload.Span);
         if (isThere)
         {
             // Redis deletes the existing key first, so the copy counts as a new key.

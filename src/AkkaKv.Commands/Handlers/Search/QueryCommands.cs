@@ -34,7 +34,7 @@ internal static class QueryCommands
     {
         if (context.Engine.Cluster is { } cluster)
         {
-            ShardQueries.Run(context, cluster, read);
+            ShardedSearchQueryHandler.Run(context, cluster, read);
             return;
         }
 

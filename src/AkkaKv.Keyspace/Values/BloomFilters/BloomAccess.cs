@@ -39,7 +39,7 @@ public static class BloomAccess
         {
             foreach (var layer in LayersOf(header))
             {
-                root.Chain.Append(heap, (int)layer.Bytes, new BloomProbes(layer));
+                root.Chain.Append(heap, (int)layer.Bytes, new BloomLayerBitAccessor(layer));
             }
 
             return new BloomEditor(database.Create(key, DataType.Bloom, ValueLayout.Structured, MemoryMarshal.AsBytes(new ReadOnlySpan<BloomRoot>(in root))));

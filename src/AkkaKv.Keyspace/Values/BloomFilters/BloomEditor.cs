@@ -57,7 +57,7 @@ public readonly unsafe struct BloomEditor
         var bytes = NextLayerBytes;
         ArgumentOutOfRangeException.ThrowIfZero(bytes);
         _location.BeginChange();
-        Root->Chain.Append(_location.Heap, (int)bytes, new BloomProbes(NextLayer));
+        Root->Chain.Append(_location.Heap, (int)bytes, new BloomLayerBitAccessor(NextLayer));
     }
 
     /// <summary>

@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Keyspace.Values.BloomFilters;
 
 /// <summary>Implements the per-type operations, such as saving and loading, for Bloom filters.</summary>
-internal sealed class BloomOperations() : FilterOperations<BloomProbes>("MBbloom--", version: 4)
+internal sealed class BloomOperations() : FilterOperations<BloomLayerBitAccessor>("MBbloom--", version: 4)
 {
     // The versions of RedisBloom's RDB encoding in which each saved field of a Bloom filter first appeared.
     private const int VersionWithBits = 1;
@@ -38,7 +38,7 @@ internal sealed class BloomOperations() : FilterOperations<BloomProbes>("MBbloom
                     throw new InvalidDataException("a sub-filter is too large or does not fit its description");
                 }
 
-                root.Chain.Append(heap, data, new BloomProbes(layer));
+                root.Chain.Append(heap, data, new BloomLayerBitAccessor(layer));
             }
 
             if (header.Measure(layers) < 0)

@@ -7,7 +7,7 @@ namespace AkkaKv.Keyspace.Values.BloomFilters;
 [StructLayout(LayoutKind.Sequential)]
 internal struct BloomRoot
 {
-    public FilterLayerChain<BloomProbes> Chain;
+    public FilterLayerChain<BloomLayerBitAccessor> Chain;
     public ulong Items;
     public BloomOptions Options;
     public uint Expansion;

@@ -21,7 +21,7 @@ public readonly ref struct CountMinEditor
     /// <summary>Adds a new key with an empty sketch of dimensions that <see cref="CountMinView.Allows"/>.</summary>
     public static CountMinView Create(Database database, ReadOnlySpan<byte> key, int width, int depth)
     {
-        var sketch = new CountMinView(SketchBufferFactory.Create(database, key, DataType.CountMin, CountMinView.SizeOf(width, depth)).Entry);
+        var sketch = new CountMinView(ZeroFilledSketchAllocator.Create(database, key, DataType.CountMin, CountMinView.SizeOf(width, depth)).Entry);
         sketch.Head = new CountMinHeader(width, depth, Total: 0);
         return sketch;
     }

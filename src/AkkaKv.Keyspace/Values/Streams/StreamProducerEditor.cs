@@ -16,7 +16,7 @@ public readonly unsafe ref struct StreamProducerEditor
 
     private StreamRoot* Stream => (StreamRoot*)_location.Address;
 
-    private ProducersRoot* Root => Stream->Producers;
+    private IdempotentProducersRoot* Root => Stream->Producers;
 
     private NativeHeap Heap => _location.Heap;
 
@@ -49,11 +49,11 @@ public readonly unsafe ref struct StreamProducerEditor
         var before = Heap.UsedBytes;
         if (Root == null)
         {
-            Stream->Producers = ProducersRoot.Create(Heap);
+            Stream->Producers = IdempotentProducersRoot.Create(Heap);
         }
 
         var unlimited = int.MaxValue;
-        ProducersRoot.FreeProducers(Root, Heap, ref unlimited);
+        IdempotentProducersRoot.FreeProducers(Root, Heap, ref unlimited);
         Root->DurationSeconds = durationSeconds;
         Root->MaxSize = maxSize;
         Stream->Bytes += Heap.UsedBytes - before;
@@ -99,7 +99,7 @@ public readonly unsafe ref struct StreamProducerEditor
         ProducerState.Append(producer, name, entryId, Heap, _location.Hasher);
         if (isNew)
         {
-            ProducersRoot.Insert(Root, element, Heap, _location.Hasher);
+            IdempotentProducersRoot.Insert(Root, element, Heap, _location.Hasher);
         }
 
         Root->IdCount++;
@@ -112,7 +112,7 @@ public readonly unsafe ref struct StreamProducerEditor
         Stream->Bytes += Heap.UsedBytes - before;
         if (isNew)
         {
-            _location.ExpiringProducers.Set(_location.Block.Key, ProducersRoot.NextExpiryMs(_location.Block));
+            _location.ExpiringProducers.Set(_location.Block.Key, IdempotentProducersRoot.NextExpiryMs(_location.Block));
         }
     }
 
@@ -151,7 +151,7 @@ public readonly unsafe ref struct StreamProducerEditor
         }
         else
         {
-            _location.ExpiringProducers.Set(_location.Block.Key, ProducersRoot.NextExpiryMs(_location.Block));
+            _location.ExpiringProducers.Set(_location.Block.Key, IdempotentProducersRoot.NextExpiryMs(_location.Block));
         }
     }
 

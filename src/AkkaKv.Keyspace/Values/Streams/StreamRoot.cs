@@ -15,7 +15,7 @@ internal unsafe struct StreamRoot
     public TableRoot Groups;
 
     /// <summary>The state for idempotent XADD; null until first used.</summary>
-    public ProducersRoot* Producers;
+    public IdempotentProducersRoot* Producers;
 
     /// <summary>The number of pending entries that XNACK has released, across all groups.</summary>
     public long NackedCount;
@@ -61,12 +61,12 @@ internal unsafe struct StreamRoot
 
         if (root->Producers != null)
         {
-            if (!ProducersRoot.FreeProducers(root->Producers, heap, ref budget))
+            if (!IdempotentProducersRoot.FreeProducers(root->Producers, heap, ref budget))
             {
                 return false;
             }
 
-            ProducersRoot.Free(root->Producers, heap);
+            IdempotentProducersRoot.Free(root->Producers, heap);
             root->Producers = null;
         }
 
@@ -104,7 +104,7 @@ internal unsafe struct StreamRoot
 
         if (source->Producers != null)
         {
-            target->Producers = ProducersRoot.Copy(source->Producers, heap, hasher);
+            target->Producers = IdempotentProducersRoot.Copy(source->Producers, heap, hasher);
         }
 
         target->Bytes = heap.UsedBytes - before;

@@ -96,7 +96,7 @@ public readonly ref struct TDigestEditor
     /// <summary>Stores the given t-digest content under a key and removes the key's expiry. The key must be missing or hold a t-digest.</summary>
     internal static void Store(Database database, ReadOnlySpan<byte> key, in TDigestHeader head, ReadOnlySpan<Centroid> centroids)
     {
-        var digest = new TDigestView(SketchBufferFactory.Create(database, key, DataType.TDigest, TDigestView.SizeOf(centroids.Length)).Entry);
+        var digest = new TDigestView(ZeroFilledSketchAllocator.Create(database, key, DataType.TDigest, TDigestView.SizeOf(centroids.Length)).Entry);
         digest.Head = head;
         centroids.CopyTo(digest.Centroids);
     }

@@ -20,7 +20,7 @@ public readonly ref struct TopKEditor
     /// <summary>Adds a new key with an empty list of dimensions that <see cref="TopKView.Allows"/>.</summary>
     public static TopKView Create(Database database, ReadOnlySpan<byte> key, int k, int width, int depth, double decay, int textBytes = 0)
     {
-        var list = new TopKView(SketchBufferFactory.Create(database, key, DataType.TopK, TopKView.SizeOf(k, width, depth) + textBytes).Entry);
+        var list = new TopKView(ZeroFilledSketchAllocator.Create(database, key, DataType.TopK, TopKView.SizeOf(k, width, depth) + textBytes).Entry);
         list.Head = new TopKHeader { K = k, Width = width, Depth = depth, Decay = decay };
         return list;
     }

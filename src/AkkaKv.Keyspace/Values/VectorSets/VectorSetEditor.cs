@@ -28,7 +28,7 @@ public readonly unsafe struct VectorSetEditor
         var graph = &Root->Graph;
         var encoded = GraphSearch.Current.QueryOf(graph->Format, vector);
         var exists = View.TryFind(name, out var old);
-        using var change = new EditScope(_location);
+        using var change = new VectorSetEditScope(_location);
         var node = Blocks.Graph.Allocate(GraphEditor.LevelOf(MurmurHash.Of64(name, seed: 1)));
         node->Scale = encoded->Scale;
         graph->VectorOf(encoded).CopyTo(graph->VectorOf(node));
@@ -54,7 +54,7 @@ public readonly unsafe struct VectorSetEditor
             return false;
         }
 
-        using var change = new EditScope(_location);
+        using var change = new VectorSetEditScope(_location);
         Blocks.SetAttributes(VectorSetElementData.Of(element.Node), attributes);
         return true;
     }
@@ -67,7 +67,7 @@ public readonly unsafe struct VectorSetEditor
             return false;
         }
 
-        using var change = new EditScope(_location);
+        using var change = new VectorSetEditScope(_location);
         Blocks.Remove(element.Node);
         return true;
     }
@@ -75,7 +75,7 @@ public readonly unsafe struct VectorSetEditor
     /// <summary>Adds a migrated element with its original graph links, from a VLOAD record that has passed <see cref="VectorSetElementRecord.Fits"/>.</summary>
     internal void Append(ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes, VectorSetElementRecord record)
     {
-        using var change = new EditScope(_location);
+        using var change = new VectorSetEditScope(_location);
         var node = record.Allocate(&Root->Graph, Blocks.Graph);
         Blocks.AddName(node, name, attributes);
         Blocks.Graph.Append(node);
@@ -105,12 +105,12 @@ public readonly unsafe struct VectorSetEditor
     }
 
     /// <summary>Saves the set for running snapshots, and accounts for the memory that the change uses, even if it fails.</summary>
-    private readonly ref struct EditScope
+    private readonly ref struct VectorSetEditScope
     {
         private readonly ValueLocation _location;
         private readonly long _usedBefore;
 
-        public EditScope(ValueLocation location)
+        public VectorSetEditScope(ValueLocation location)
         {
             location.BeginChange();
             _location = location;

@@ -181,7 +181,7 @@ internal sealed class AofLoad(
                 IndexDefinitions = Indexes.Requests,
                 IsAofBase = true,
             };
-            var file = directory.NextBase(RewriteKind.BaseOnly);
+            var file = directory.NextBase(AofRewriteKind.BaseOnly);
             try
             {
                 file.WriteAll(new SnapshotDump(snapshot, preamble, new RdbFormat(settings.Get(Setting.RdbCompression), settings.Get(Setting.RdbChecksum), use),

@@ -17,9 +17,9 @@ namespace AkkaKv.Node.Saving.Aof;
 /// <param name="switched">Called when commands begin to go to a new incremental append-only file.</param>
 /// <param name="finished">Called at the end of a rewrite that was not cancelled, with whether it succeeded.</param>
 internal sealed class AofRewrite(
-    SavingContext context, AofDirectory directory, RewriteSchedule schedule, Action switched, Action<RewriteKind, bool> finished)
+    SavingContext context, AofDirectory directory, RewriteSchedule schedule, Action switched, Action<AofRewriteKind, bool> finished)
 {
-    private RewriteKind _kind;
+    private AofRewriteKind _kind;
 
     /// <summary>Whether a rewrite of the append-only file is running.</summary>
     public bool IsRunning => Running is not null;
@@ -50,8 +50,8 @@ internal sealed class AofRewrite(
 
     /// <summary>Begins an AOF rewrite between two commands. If that is not possible now, schedules the rewrite and returns false.</summary>
     /// <param name="kind">Selects where the commands executed during the AOF rewrite are written.</param>
-    /// <param name="stream">The stream to the append-only file, which continues in a new increment; used only with <see cref="RewriteKind.Continued"/>.</param>
-    public bool TryBegin(RewriteKind kind, AofStream? stream)
+    /// <param name="stream">The stream to the append-only file, which continues in a new increment; used only with <see cref="AofRewriteKind.Continued"/>.</param>
+    public bool TryBegin(AofRewriteKind kind, AofStream? stream)
     {
         if (context.Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
         {
@@ -79,7 +79,7 @@ internal sealed class AofRewrite(
         var save = new BackgroundSave(context.Machine, dump, directory.NextBase(kind), context.Keyspace, context.Engine.Propagation.Changes, OnFinished);
         Running = save;
         context.Log.Info("Background append only file rewriting started");
-        if (kind != RewriteKind.Continued)
+        if (kind != AofRewriteKind.Continued)
         {
             save.Start();
             return true;

@@ -156,7 +156,7 @@ internal sealed class AofWriter
             }
 
             isFirst = !_output.HasUnsynced;
-            Try(AofStep.Write, waiting);
+            Try(AofWriterStep.Write, waiting);
             if (_clock.MonotonicMs - now >= SlowWriteMs)
             {
                 _spareUntilMs = now + SpareMs;
@@ -202,12 +202,12 @@ internal sealed class AofWriter
             var isAwaited = Interlocked.Exchange(ref _isAwaited, 0);
             if (waiting > 0)
             {
-                Try(AofStep.Write, waiting);
+                Try(AofWriterStep.Write, waiting);
             }
 
             if (Error is null && _output.HasUnsynced)
             {
-                Try(AofStep.Fsync, 0);
+                Try(AofWriterStep.Fsync, 0);
             }
 
             if (_clock.MonotonicMs - now >= SlowFsyncMs)
@@ -286,10 +286,10 @@ internal sealed class AofWriter
             var step = _pacing.Next(now, waiting, _output.HasUnsynced, isUrgent, out var waitMs);
             switch (step)
             {
-                case AofStep.Fsync when !isUrgent && !FsyncsAtOnce:
+                case AofWriterStep.Fsync when !isUrgent && !FsyncsAtOnce:
                     _background.Begin(_output.File, Written, _clock.Nanoseconds);
                     return WorkerNextStep.Now;
-                case AofStep.Write or AofStep.Fsync:
+                case AofWriterStep.Write or AofWriterStep.Fsync:
                     Try(step, waiting);
                     return WorkerNextStep.Now;
                 default:
@@ -348,12 +348,12 @@ internal sealed class AofWriter
         Notify(isNews: Interlocked.Exchange(ref _error, null) is not null, isProgress: true);
     }
 
-    private void Try(AofStep step, long waiting)
+    private void Try(AofWriterStep step, long waiting)
     {
         Volatile.Write(ref _busySinceMs, _clock.MonotonicMs);
         try
         {
-            if (step == AofStep.Write)
+            if (step == AofWriterStep.Write)
             {
                 _output.Write(waiting, keepsUntilFsync: FsyncsAtOnce);
                 _pacing.Wrote(_clock.MonotonicMs);
@@ -366,7 +366,7 @@ internal sealed class AofWriter
 
             // A successful write does not clear an fsync error: the system accepts writes into its cache even while the disk fails.
             var hadError = !_output.IsFsyncFailing && Interlocked.Exchange(ref _error, null) is not null;
-            Notify(isNews: hadError, isProgress: step == AofStep.Fsync || !FsyncsAtOnce);
+            Notify(isNews: hadError, isProgress: step == AofWriterStep.Fsync || !FsyncsAtOnce);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

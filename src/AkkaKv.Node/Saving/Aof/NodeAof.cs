@@ -273,14 +273,14 @@ internal sealed class NodeAof
     {
         var kind = _state switch
         {
-            AofState.On => RewriteKind.Continued,
-            AofState.Off => RewriteKind.BaseOnly,
-            _ => RewriteKind.Fresh,
+            AofState.On => AofRewriteKind.Continued,
+            AofState.Off => AofRewriteKind.BaseOnly,
+            _ => AofRewriteKind.Fresh,
         };
         IAofFile? fresh = null;
         try
         {
-            if (kind == RewriteKind.Fresh)
+            if (kind == AofRewriteKind.Fresh)
             {
                 fresh = _directory.BeginFresh();
             }
@@ -293,7 +293,7 @@ internal sealed class NodeAof
         }
 
         // The old incremental append-only file must also end with a replication position.
-        if (kind == RewriteKind.Continued)
+        if (kind == AofRewriteKind.Continued)
         {
             _feed.AppendPosition();
         }
@@ -324,21 +324,21 @@ internal sealed class NodeAof
         }
     }
 
-    private void OnRewriteFinished(RewriteKind kind, bool succeeded)
+    private void OnRewriteFinished(AofRewriteKind kind, bool succeeded)
     {
-        if (succeeded && kind == RewriteKind.Fresh)
+        if (succeeded && kind == AofRewriteKind.Fresh)
         {
             _state = AofState.On;
             Commits.Use(Stream);
             _context.Engine.Events.FsyncProgressed(_context.UnixMs);
         }
 
-        if (succeeded && kind == RewriteKind.Continued)
+        if (succeeded && kind == AofRewriteKind.Continued)
         {
             Stream?.Rewritten();
         }
 
-        if (!succeeded && kind == RewriteKind.Fresh)
+        if (!succeeded && kind == AofRewriteKind.Fresh)
         {
             // An incremental append-only file is useless without its base file. The next attempt begins a new incremental file.
             _feed.Close();

@@ -16,7 +16,7 @@ internal static class ScoreOrderCheck
         {
             var memberAt = at;
             at = Listpack.Next(pack, at);
-            ScoreText.TryRead(Listpack.Get(pack, at), out var score);
+            SortedSetScoreParser.TryRead(Listpack.Get(pack, at), out var score);
             if (previousAt >= 0 && score <= previousScore)
             {
                 var previous = Listpack.Get(pack, previousAt).AsBytes(previousScratch);

@@ -19,7 +19,7 @@ internal abstract class Reducer(int column)
     /// <summary>Allocates the reducer's state for one more group.</summary>
     public abstract void AddGroup();
 
-    public void Add(int group, RowEvaluation evaluation)
+    public void Add(int group, RowExpressionContext evaluation)
     {
         Value value = evaluation.Row[column];
         if (value.Kind != ValueKind.List || !TakesItems)
@@ -49,7 +49,7 @@ internal abstract class Reducer(int column)
 
     protected abstract void Add(int group, in Value value, Value[] row);
 
-    private void TryAdd(int group, in Value value, RowEvaluation evaluation)
+    private void TryAdd(int group, in Value value, RowExpressionContext evaluation)
     {
         if (evaluation.TrySpend((long)ValueBytes + value.Length + BytesBeside(evaluation.Row)))
         {

@@ -18,7 +18,7 @@ internal sealed class DocumentLoader(Pipeline pipeline, SearchIndex index, long 
     private bool? _isOpen;
 
     /// <summary>Starts the row of a matching document, and sets the columns that need no key lookup.</summary>
-    public void Begin(in Match match, RowEvaluation evaluation)
+    public void Begin(in Match match, RowExpressionContext evaluation)
     {
         (_document, _isOpen) = (match.Document, null);
         Value[] row = evaluation.Row;
@@ -37,7 +37,7 @@ internal sealed class DocumentLoader(Pipeline pipeline, SearchIndex index, long 
     }
 
     /// <summary>Loads a value from the document into the row. Returns false if the key no longer exists.</summary>
-    public bool TryLoad(LoadStep load, RowEvaluation evaluation)
+    public bool TryLoad(LoadStep load, RowExpressionContext evaluation)
     {
         ref Value target = ref evaluation.Row[load.Column];
         if (load is LoadFieldStep { Source.Field: NumericField field } numeric && (_isHash || numeric.IsSortValue))

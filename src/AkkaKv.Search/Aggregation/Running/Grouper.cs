@@ -29,7 +29,7 @@ internal sealed class Grouper(GroupStageTerminator grouping, AggregationBudget b
     public override int Count => _groups.Count;
 
     /// <summary>A row with lists joins a group for each combination of their items.</summary>
-    public override void Add(RowEvaluation evaluation)
+    public override void Add(RowExpressionContext evaluation)
     {
         for (int i = 0; i < _values.Length; i++)
         {
@@ -41,10 +41,10 @@ internal sealed class Grouper(GroupStageTerminator grouping, AggregationBudget b
             long bytes = LookupBytes;
             foreach (Value value in _values)
             {
-                bytes += RowEvaluation.OperationBytes + value.Length;
+                bytes += RowExpressionContext.OperationBytes + value.Length;
             }
 
-            if (!evaluation.TrySpend(bytes + (_reducers.Length * RowEvaluation.OperationBytes)))
+            if (!evaluation.TrySpend(bytes + (_reducers.Length * RowExpressionContext.OperationBytes)))
             {
                 return;
             }

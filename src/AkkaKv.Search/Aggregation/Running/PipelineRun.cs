@@ -21,7 +21,7 @@ internal sealed class PipelineRun
 
     private readonly Pipeline _pipeline;
     private readonly AggregationBudget _budget;
-    private readonly RowEvaluation _evaluation = new();
+    private readonly RowExpressionContext _evaluation = new();
     private RowCollector _collector;
 
     public PipelineRun(Pipeline pipeline, AggregationBudget budget)
@@ -150,7 +150,7 @@ internal sealed class PipelineRun
                 LoadStep load => loader!.TryLoad(load, _evaluation),
                 _ => true,
             };
-            if (!passes || !_evaluation.TrySpend(RowEvaluation.OperationBytes))
+            if (!passes || !_evaluation.TrySpend(RowExpressionContext.OperationBytes))
             {
                 return false;
             }

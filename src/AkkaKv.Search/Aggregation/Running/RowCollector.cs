@@ -18,7 +18,7 @@ internal abstract class RowCollector
     public virtual bool Offer(Value[] row) => true;
 
     /// <summary>Adds the current row, whose bytes are overwritten after the call.</summary>
-    public abstract void Add(RowEvaluation evaluation);
+    public abstract void Add(RowExpressionContext evaluation);
 
     /// <summary>Writes the collected rows or groups as the records of a shard's partial result.</summary>
     public abstract IEnumerable<WorkStep> Export(PartialAggregateWriter part);

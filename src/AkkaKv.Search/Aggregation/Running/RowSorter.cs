@@ -42,7 +42,7 @@ internal sealed class RowSorter : RowCollector
         return IsWanted(row);
     }
 
-    public override void Add(RowEvaluation evaluation) => Keep(evaluation.Row);
+    public override void Add(RowExpressionContext evaluation) => Keep(evaluation.Row);
 
     public override IEnumerable<WorkStep> Export(PartialAggregateWriter part)
     {

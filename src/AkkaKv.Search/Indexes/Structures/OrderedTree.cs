@@ -27,8 +27,8 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         }
         else if (_root->IsFull)
         {
-            TreeNode* root = TreeNode.Create(heap, sizeof(Branch), isLeaf: false);
-            TreeNode.Insert(root, 0, new Branch { First = FirstOf(_root, 0), Count = Count, Node = _root });
+            TreeNode* root = TreeNode.Create(heap, sizeof(OrderedTreeBranch), isLeaf: false);
+            TreeNode.Insert(root, 0, new OrderedTreeBranch { First = FirstOf(_root, 0), Count = Count, Node = _root });
             _root = root;
         }
 
@@ -67,7 +67,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         while (!node->IsLeaf)
         {
             int index = BranchIndex(node, probe);
-            foreach (ref Branch branch in Branches(node)[..index])
+            foreach (ref OrderedTreeBranch branch in Branches(node)[..index])
             {
                 rank += branch.Count;
             }
@@ -86,7 +86,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
 
     private static Span<TEntry> Entries(TreeNode* leaf) => TreeNode.Items<TEntry>(leaf);
 
-    private static Span<Branch> Branches(TreeNode* node) => TreeNode.Items<Branch>(node);
+    private static Span<OrderedTreeBranch> Branches(TreeNode* node) => TreeNode.Items<OrderedTreeBranch>(node);
 
     private static TEntry FirstOf(TreeNode* node, int index) => node->IsLeaf ? Entries(node)[index] : Branches(node)[index].First;
 
@@ -109,7 +109,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
     private static int BranchIndex<TProbe>(TreeNode* node, scoped TProbe probe)
         where TProbe : IComparable<TEntry>, allows ref struct
     {
-        var branches = (Branch*)(node + 1);
+        var branches = (OrderedTreeBranch*)(node + 1);
         int low = 1;
         for (int high = node->Count; low < high;)
         {
@@ -168,7 +168,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
             index = BranchIndex(node, probe);
         }
 
-        ref Branch branch = ref Branches(node)[index];
+        ref OrderedTreeBranch branch = ref Branches(node)[index];
         if (!AddTo(branch.Node, entry, probe))
         {
             return false;
@@ -181,7 +181,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
 
     private void Split(TreeNode* parent, int index, int kept)
     {
-        ref Branch left = ref Branches(parent)[index];
+        ref OrderedTreeBranch left = ref Branches(parent)[index];
         TreeNode* right = TreeNode.Create(heap, left.Node->ItemSize, left.Node->IsLeaf);
         TreeNode.MoveTail(left.Node, kept, right);
         long moved = right->IsLeaf ? right->Count : 0;
@@ -191,7 +191,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         }
 
         left.Count -= moved;
-        TreeNode.Insert(parent, index + 1, new Branch { First = FirstOf(right, 0), Count = moved, Node = right });
+        TreeNode.Insert(parent, index + 1, new OrderedTreeBranch { First = FirstOf(right, 0), Count = moved, Node = right });
     }
 
     private bool RemoveFrom<TProbe>(TreeNode* node, scoped TProbe probe)
@@ -210,7 +210,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         }
 
         int index = BranchIndex(node, probe);
-        ref Branch branch = ref Branches(node)[index];
+        ref OrderedTreeBranch branch = ref Branches(node)[index];
         if (!RemoveFrom(branch.Node, probe))
         {
             return false;
@@ -240,8 +240,8 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
             return false;
         }
 
-        ref Branch left = ref Branches(parent)[index];
-        Branch right = Branches(parent)[index + 1];
+        ref OrderedTreeBranch left = ref Branches(parent)[index];
+        OrderedTreeBranch right = Branches(parent)[index + 1];
         if (left.Node->Count + right.Node->Count > left.Node->Capacity * 3 / 4)
         {
             return false;
@@ -254,7 +254,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         return true;
     }
 
-    private struct Branch
+    private struct OrderedTreeBranch
     {
         public TEntry First;
         public long Count;

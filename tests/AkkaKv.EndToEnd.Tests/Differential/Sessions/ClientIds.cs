@@ -13,7 +13,7 @@ internal sealed class ClientIds
 
     public IEnumerable<long> All => _clients.Keys;
 
-    public void Note(int client, Request? request, Frame reply)
+    public void Note(int client, Request? request, RespFrame reply)
     {
         if (request?.ToString() == "CLIENT ID" && reply.Bytes[0] == ':')
         {

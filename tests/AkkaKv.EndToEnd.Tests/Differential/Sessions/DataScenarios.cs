@@ -129,7 +129,7 @@ internal sealed class DataScenarios(ArgumentPool pool, SessionOptions options)
     {
         string tag = Tag();
         (string list, string ranks, string log) = ($"{tag}queue", $"{tag}ranks", $"{tag}log");
-        if (client > (options.Disturbance == Disturbance.None ? 1 : 0) || pool.Chance(20))
+        if (client > (options.Disturbance == ClusterDisturbance.None ? 1 : 0) || pool.Chance(20))
         {
             return pool.Chance(30)
                 ? [Alone($"CLIENT UNBLOCK @{pool.Random.Next(2)}{pool.Pick("", " TIMEOUT", " ERROR", " NONSENSE")}")]

@@ -66,7 +66,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     /// <summary>
     /// Whether the router answered a different error instead of NOPERM, which is allowed for a multi-slot request that is also wrong in another way.
     /// </summary>
-    public static bool IsOtherError(Request request, Frame expected, Frame actual) => expected.Text.StartsWith("-NOPERM", StringComparison.Ordinal)
+    public static bool IsOtherError(Request request, RespFrame expected, RespFrame actual) => expected.Text.StartsWith("-NOPERM", StringComparison.Ordinal)
         && actual.Text.StartsWith("-ERR ", StringComparison.Ordinal) && SlotsOf(request).Length > 1;
 
     public static bool Has(Request request, string word) =>
@@ -109,7 +109,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     }
 
     /// <summary>Notes a request that the single server got, and the first thing that it answered.</summary>
-    public void Note(Request request, Frame? reply)
+    public void Note(Request request, RespFrame? reply)
     {
         bool isAccepted = reply is { Value.IsError: false };
         _hasSubscribed |= request.Name.EndsWith("SUBSCRIBE", StringComparison.Ordinal);
@@ -151,7 +151,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
 
         // One SCAN call visits only one shard, so only a whole scan is compared, at the end of the session.
         { FullName: "scan" } => options.HasShards,
-        _ => options.Disturbance != Disturbance.None && AboutStorage.Contains(request.Name),
+        _ => options.Disturbance != ClusterDisturbance.None && AboutStorage.Contains(request.Name),
     };
 
     private RequestTreatment JudgeQueued(Request request, CommandRow row, bool hasKeys)

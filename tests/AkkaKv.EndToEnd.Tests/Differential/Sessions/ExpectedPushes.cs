@@ -25,10 +25,10 @@ internal sealed class ExpectedPushes(SessionOptions options)
     public string? Missing =>
         _messages.Values.FirstOrDefault(queue => queue.Count > 0)?.Peek() ?? _due.Select(key => $"the invalidation of {key}").FirstOrDefault();
 
-    public static bool IsPush(Frame frame) => frame.Value is { Kind: RespKind.Array or RespKind.Push, Items: [{ Kind: RespKind.Bulk } kind, _, ..] }
+    public static bool IsPush(RespFrame frame) => frame.Value is { Kind: RespKind.Array or RespKind.Push, Items: [{ Kind: RespKind.Bulk } kind, _, ..] }
         && kind.Text is "message" or "pmessage" or "smessage" or "invalidate" or "tracking-redir-broken";
 
-    public void Expect(Frame push)
+    public void Expect(RespFrame push)
     {
         if (InvalidatedKeys(push.Value) is not { } keys)
         {
@@ -48,14 +48,14 @@ internal sealed class ExpectedPushes(SessionOptions options)
     public void Allow(byte[] key) => _allowed[Request.Quote(key)] = _allowed.GetValueOrDefault(Request.Quote(key)) + 1;
 
     /// <summary>Whether the router's push was expected.</summary>
-    public bool Accept(Frame push)
+    public bool Accept(RespFrame push)
     {
         if (InvalidatedKeys(push.Value) is not { } keys)
         {
             return _messages.TryGetValue(SequenceOf(push), out Queue<string>? queue) && queue.TryDequeue(out string? next) && next == push.ToString();
         }
 
-        if (keys is [AllKeys or BrokenRedirection] && options.Disturbance != Disturbance.None)
+        if (keys is [AllKeys or BrokenRedirection] && options.Disturbance != ClusterDisturbance.None)
         {
             _invalidatedSinceFlush = [];
             _due.Clear();
@@ -77,7 +77,7 @@ internal sealed class ExpectedPushes(SessionOptions options)
         : [.. push.Items[^1].Items.Select(key => Request.Quote(key.Bytes))];
 
     /// <summary>Scripts and transactions publish at the shard of their keys, and shards have no order among each other.</summary>
-    private string SequenceOf(Frame message)
+    private string SequenceOf(RespFrame message)
     {
         IReadOnlyList<RespValue> parts = message.Value.Items;
         bool isOrdered = !options.HasShards || parts[^1].Text.StartsWith(PushScenarios.Ordered, StringComparison.Ordinal)

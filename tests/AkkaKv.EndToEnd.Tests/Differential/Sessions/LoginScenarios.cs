@@ -14,7 +14,7 @@ internal sealed class LoginScenarios(ArgumentPool pool, SessionOptions options)
     private const string Alice = "ACL SETUSER alice reset on >one ~* &* +@all";
     private const string Bob = "ACL SETUSER bob reset on >one ~{a}* ~{b}n0 %R~{c}* &news.1 &{a}* +@all -@admin -discard -flushall -keys -append -script";
 
-    private readonly bool _setsPassword = pool.Chance(25) && options is { Password: null, Disturbance: Disturbance.None };
+    private readonly bool _setsPassword = pool.Chance(25) && options is { Password: null, Disturbance: ClusterDisturbance.None };
     private readonly int _loginPercent = pool.Pick(0, 20, 60);
 
     private string? Password => options.Password ?? (_setsPassword ? DefaultPasswords[0] : null);

@@ -9,7 +9,7 @@ internal sealed record SessionDifference(string Kind, string Text, bool IsDocume
 /// <summary>One client with its two connections: it notes what the single server sends, and expects the same from the router.</summary>
 internal sealed class SessionClient(int number, SessionSide single, SessionSide router, SessionOptions options) : IDisposable
 {
-    private readonly Queue<(Request? Request, RequestTreatment Treatment, Frame Reply)> _replies = [];
+    private readonly Queue<(Request? Request, RequestTreatment Treatment, RespFrame Reply)> _replies = [];
 
     public SessionConnection AtSingle { get; } = new(single.Server);
 
@@ -26,16 +26,16 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
     public SessionDifference? Missing =>
         _replies.TryPeek(out var next) ? Difference($"no reply to {next.Request?.Name}", $"{next.Request}", next.Reply, "nothing")
         : AtSingle.IsClosed ? (AtRouter.IsClosed ? null : Difference("not closed", "the end of the connection", "closed", "open"))
-        : Pushes.Missing is { } push ? Difference("no push", "a push", push, "nothing") with { IsDocumented = options.Disturbance == Disturbance.Crashes }
+        : Pushes.Missing is { } push ? Difference("no push", "a push", push, "nothing") with { IsDocumented = options.Disturbance == ClusterDisturbance.Crashes }
         : null;
 
     /// <summary>Reads from the single server, and returns the first reply.</summary>
     /// <param name="request">The request of this client that is being answered, if any.</param>
     /// <param name="treatment">How the router treats the request being answered.</param>
-    public Frame? ReadSingle(Request? request = null, RequestTreatment treatment = RequestTreatment.Compared)
+    public RespFrame? ReadSingle(Request? request = null, RequestTreatment treatment = RequestTreatment.Compared)
     {
-        Frame? first = null;
-        foreach (Frame frame in AtSingle.Take())
+        RespFrame? first = null;
+        foreach (RespFrame frame in AtSingle.Take())
         {
             if (ExpectedPushes.IsPush(frame))
             {
@@ -73,7 +73,7 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
         }
 
         string expected = _replies.TryPeek(out var next) ? $"{next.Reply} for {next.Request}" : "open";
-        bool isDocumented = options.Disturbance == Disturbance.Crashes || (options.Disturbance == Disturbance.Handovers && Rules.EndsWithMaster);
+        bool isDocumented = options.Disturbance == ClusterDisturbance.Crashes || (options.Disturbance == ClusterDisturbance.Handovers && Rules.EndsWithMaster);
         return Difference("closed", "the end of the connection", expected, "closed") with { IsDocumented = isDocumented };
     }
 
@@ -83,7 +83,7 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
         AtRouter.Dispose();
     }
 
-    private SessionDifference? Compare(Frame actual)
+    private SessionDifference? Compare(RespFrame actual)
     {
         if (ExpectedPushes.IsPush(actual))
         {
@@ -97,7 +97,7 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
             return Difference("extra reply", "no request", "nothing", actual) with { IsDocumented = IsDocumented(null, actual) };
         }
 
-        (Request? request, RequestTreatment treatment, Frame expected) = next;
+        (Request? request, RequestTreatment treatment, RespFrame expected) = next;
         router.Ids.Note(number, request, actual);
         if (treatment == RequestTreatment.Refused
             || (options.HasShards && request is not null && DocumentedDifferences.IsOtherError(request, expected, actual)))
@@ -115,12 +115,12 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
         { IsDocumented = IsDocumented(request, actual) };
     }
 
-    private bool IsDocumented(Request? request, Frame reply) =>
-        (options.Disturbance != Disturbance.None && request?.Name == "EXEC" && Rules.HasWatched && reply.Value.IsNull)
+    private bool IsDocumented(Request? request, RespFrame reply) =>
+        (options.Disturbance != ClusterDisturbance.None && request?.Name == "EXEC" && Rules.HasWatched && reply.Value.IsNull)
         || (options.HasRouter && Rules.HasReceivedNoAuth && single.HasLostPassword
             && (reply.Text.StartsWith("-NOAUTH", StringComparison.Ordinal) || reply.Text.Contains("unauthenticated", StringComparison.Ordinal)))
-        || (options.Disturbance == Disturbance.Handovers && request?.Name == "WAIT" && reply.Text.StartsWith("-UNKNOWNOUTCOME", StringComparison.Ordinal))
-        || (options.Disturbance == Disturbance.Crashes && reply.Value.IsError && reply.Value.Text.Split(' ')[0] is "UNKNOWNOUTCOME" or "TRYAGAIN");
+        || (options.Disturbance == ClusterDisturbance.Handovers && request?.Name == "WAIT" && reply.Text.StartsWith("-UNKNOWNOUTCOME", StringComparison.Ordinal))
+        || (options.Disturbance == ClusterDisturbance.Crashes && reply.Value.IsError && reply.Value.Text.Split(' ')[0] is "UNKNOWNOUTCOME" or "TRYAGAIN");
 
     private SessionDifference Difference(string kind, string subject, object expected, object actual) =>
         new(kind, $"client {number}, {subject}\n  single server: {expected}\n  router:        {actual}");

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
 /// <summary>A reply or a push.</summary>
-internal sealed record Frame(byte[] Bytes, RespValue Value)
+internal sealed record RespFrame(byte[] Bytes, RespValue Value)
 {
     private const int ShownBytesMax = 400;
 
@@ -70,15 +70,15 @@ internal sealed class SessionConnection(ISessionServer server) : IDisposable
     }
 
     /// <summary>The whole frames that have arrived since the last call.</summary>
-    public List<Frame> Take()
+    public List<RespFrame> Take()
     {
-        List<Frame> frames = [];
+        List<RespFrame> frames = [];
         while (!IsClosed && Receive())
         {
             int start = 0;
             for (int end = 0; new ReplyReader().Read(_unread, ref end, out RespValue value) == ParseStatus.Ok; start = end)
             {
-                frames.Add(new Frame(_unread[start..end], value));
+                frames.Add(new RespFrame(_unread[start..end], value));
             }
 
             _unread = _unread[start..];
@@ -88,10 +88,10 @@ internal sealed class SessionConnection(ISessionServer server) : IDisposable
     }
 
     /// <summary>Reads the replies to requests that get exactly one reply each. Returns fewer if the connection closes or the wait times out.</summary>
-    public List<Frame> Ask(IReadOnlyList<Request> requests)
+    public List<RespFrame> Ask(IReadOnlyList<Request> requests)
     {
         SendAtOnce(requests);
-        List<Frame> replies = [];
+        List<RespFrame> replies = [];
         server.Await(() =>
         {
             replies.AddRange(Take());

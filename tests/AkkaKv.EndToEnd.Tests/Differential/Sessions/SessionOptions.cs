@@ -1,7 +1,7 @@
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
 /// <summary>What happens to the cluster while sessions run.</summary>
-internal enum Disturbance
+internal enum ClusterDisturbance
 {
     None,
 
@@ -22,7 +22,7 @@ internal sealed record SessionOptions(bool HasShards)
     /// <summary>False if a data node is tested instead of a router.</summary>
     public bool HasRouter { get; init; } = true;
 
-    public Disturbance Disturbance { get; init; }
+    public ClusterDisturbance Disturbance { get; init; }
 
     /// <summary>The single server is an AkkaKv node, which also has commands that are newer than Redis 7.0.</summary>
     public bool HasNewerCommands { get; init; }

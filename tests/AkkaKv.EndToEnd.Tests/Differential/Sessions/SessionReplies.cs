@@ -10,7 +10,7 @@ internal static class SessionReplies
     private static readonly string[] ClientFields = ["name", "db", "sub", "psub", "ssub", "user", "resp"];
 
     /// <summary>The part of a reply that must be equal at both servers.</summary>
-    public static string Essence(Request request, Frame reply, ClientIds ids)
+    public static string Essence(Request request, RespFrame reply, ClientIds ids)
     {
         RespValue value = reply.Value;
         string line = string.Join(' ', request.Arguments.Select(Encoding.Latin1.GetString));

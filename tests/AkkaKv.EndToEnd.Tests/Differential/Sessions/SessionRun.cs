@@ -84,7 +84,7 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
             client.AtRouter.SendAtOnce(sent.Select(_router.Ids.Fill));
             client.Abandon();
         }
-        else if (client.AtSingle.IsClosed && ending == ConnectionEnding.None && options.Disturbance != Disturbance.None)
+        else if (client.AtSingle.IsClosed && ending == ConnectionEnding.None && options.Disturbance != ClusterDisturbance.None)
         {
             client.AtRouter.SendAtOnce(sent.Select(_router.Ids.Fill));
         }
@@ -115,7 +115,7 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
             RequestTreatment treatment = client.Rules.Judge(request);
 
             // Bytes for a closed connection bring a reset, which can overtake the last replies in the simulated network.
-            if (treatment == RequestTreatment.LeftOut || (client.AtSingle.IsClosed && options.Disturbance != Disturbance.None))
+            if (treatment == RequestTreatment.LeftOut || (client.AtSingle.IsClosed && options.Disturbance != ClusterDisturbance.None))
             {
                 continue;
             }
@@ -128,7 +128,7 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
 
             client.AtSingle.Send(treatment == RequestTreatment.Refused ? Unknown : filled);
             _single.CatchUp();
-            Frame? reply = client.ReadSingle(request, treatment);
+            RespFrame? reply = client.ReadSingle(request, treatment);
             if (reply is null && DocumentedDifferences.MayBlock(request))
             {
                 client.IsBlocked = true;
@@ -188,7 +188,7 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
     private SessionDifference? CompareData()
     {
         List<Request> reads = _single.ReadsOfAllData();
-        (List<Frame> expected, List<Frame> actual) = (_single.Observer.Ask(reads), _router.Observer.Ask(reads));
+        (List<RespFrame> expected, List<RespFrame> actual) = (_single.Observer.Ask(reads), _router.Observer.Ask(reads));
         for (int i = 0; i < reads.Count; i++)
         {
             if (i >= actual.Count || !ReplyComparison.Same(reads[i], expected[i].Bytes, actual[i].Bytes))
@@ -203,6 +203,6 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
 
     private SessionDifference OfObserver(string subject, string expected, string actual) => new(
         subject, $"{subject}\n  single server: {expected}\n  router:        {actual}",
-        options.Disturbance == Disturbance.Crashes && ((string[])["no reply", "-TRYAGAIN", "-UNKNOWNOUTCOME"])
+        options.Disturbance == ClusterDisturbance.Crashes && ((string[])["no reply", "-TRYAGAIN", "-UNKNOWNOUTCOME"])
             .Any(text => actual.Contains(text, StringComparison.Ordinal)));
 }

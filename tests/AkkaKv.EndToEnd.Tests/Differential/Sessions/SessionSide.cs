@@ -35,7 +35,7 @@ internal sealed class SessionSide(ISessionServer server, SessionOptions options)
             "CONFIG SET notify-keyspace-events  maxmemory-samples 5", "ACL DELUSER alice bob", "FLUSHALL", "SCRIPT FLUSH", "FUNCTION FLUSH",
             .. options.Password is null ? ["CONFIG SET requirepass "] : Array.Empty<string>(),
         ];
-        List<Frame> replies = Ask(orders);
+        List<RespFrame> replies = Ask(orders);
         return replies.Count < orders.Length ? "no reply" : replies.Find(reply => reply.Value.IsError)?.ToString();
     }
 
@@ -50,7 +50,7 @@ internal sealed class SessionSide(ISessionServer server, SessionOptions options)
     /// <summary>The server state that shows that it has noticed a closed connection or a blocked client, neither of which has a reply.</summary>
     public string ObservedState()
     {
-        List<Frame> replies = Ask(
+        List<RespFrame> replies = Ask(
             "INFO clients", $"CLIENT LIST ID {string.Join(' ', Ids.All.Append(int.MaxValue).Select(id => id.ToString(CultureInfo.InvariantCulture)))}",
             $"PUBSUB NUMSUB {string.Join(' ', PushScenarios.Channels)}", $"PUBSUB SHARDNUMSUB {string.Join(' ', PushScenarios.ShardChannels)}",
             "PUBSUB NUMPAT", "DBSIZE",
@@ -68,7 +68,7 @@ internal sealed class SessionSide(ISessionServer server, SessionOptions options)
         for (int database = 0; database < DatabasesUsed; database++)
         {
             byte[][] keys = [.. Ask($"SELECT {database}", "KEYS *")[1].Value.Items.Select(key => key.Bytes)];
-            List<Frame> types = Observer.Ask([.. keys.Select(key => With(["TYPE"], key))]);
+            List<RespFrame> types = Observer.Ask([.. keys.Select(key => With(["TYPE"], key))]);
             reads.AddRange(SessionStep.Of($"SELECT {database}", "KEYS *", "DBSIZE").Requests);
             reads.AddRange(keys.Zip(types).SelectMany(pair => new[] { With(Readers[pair.Second.Value.Text], pair.First), With(["PEXPIRETIME"], pair.First) }));
         }
@@ -103,5 +103,5 @@ internal sealed class SessionSide(ISessionServer server, SessionOptions options)
         return new Request([arguments[0], key, .. arguments.Skip(1)]);
     }
 
-    private List<Frame> Ask(params string[] lines) => Observer.Ask(SessionStep.Of(lines).Requests);
+    private List<RespFrame> Ask(params string[] lines) => Observer.Ask(SessionStep.Of(lines).Requests);
 }

@@ -24,7 +24,7 @@ internal sealed class ArchiveTarget : IFuzzTarget
     {
         string id = ArchiveNames.ChainId(ArchiveNames.Follower, ArchiveNames.Serial(1, random.Next()), "0123abcd");
         var file = new StoredFile($"{ArchiveNames.Serial(1, 2)}.resp", random.Next(1, 100), "00");
-        PageLink[] pages = random.Next(2) == 0 ? [] : [new PageLink(file, 0, 1, 2)];
+        ManifestPageLink[] pages = random.Next(2) == 0 ? [] : [new ManifestPageLink(file, 0, 1, 2)];
         var chain = new StoredChain(id, "shard", 0, file, new StreamPosition("id", file.Bytes, 0), new(pages, [new LogSegment(0, file)]),
             new([], [new DatabaseEvent("FLUSHDB", 0, 1, "", [0])]));
         RestorePoint[] points =

@@ -88,7 +88,7 @@ internal sealed class TopologyWatch(SoakTestCluster topology, RunClock clock, Ti
 
     private static async Task<NodeInfoSample?> AskAsync(NodeProcess node)
     {
-        if (node.Id == 0 || await InfoFields.AskAsync(node.Port) is not { } fields)
+        if (node.Id == 0 || await InfoFieldsReader.AskAsync(node.Port) is not { } fields)
         {
             return null;
         }

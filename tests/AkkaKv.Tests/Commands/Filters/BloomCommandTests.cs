@@ -76,7 +76,7 @@ public sealed class BloomCommandTests : IDisposable
         Random random = new(1);
         foreach (ulong bits in (ulong[])[1, 2, 64, 1088, 791_040, 1UL << 33, 12_884_901_824])
         {
-            BloomProbes probes = new(new BloomLayer { Bits = bits });
+            BloomLayerBitAccessor probes = new(new BloomLayer { Bits = bits });
             ulong lastMultiple = ulong.MaxValue / bits * bits;
             IEnumerable<ulong> drawn = Enumerable.Range(0, 1000).Select(_ => (ulong)random.NextInt64(long.MinValue, long.MaxValue));
             ulong[] hashes = [0, bits - 1, bits, lastMultiple - 1, lastMultiple, ulong.MaxValue, .. drawn];

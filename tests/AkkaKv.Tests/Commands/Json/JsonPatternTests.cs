@@ -34,7 +34,7 @@ public sealed class JsonPatternTests
     public void Patterns_have_the_syntax_of_RedisJSON_and_invalid_ones_match_nothing(string pattern, string text, bool isMatch)
     {
         _budget.Begin(default, isLimited: true);
-        Assert.Equal(isMatch, new PatternCache(_budget).IsMatch(Encoding.UTF8.GetBytes(text), Encoding.UTF8.GetBytes(pattern)));
+        Assert.Equal(isMatch, new RegexPatternCache(_budget).IsMatch(Encoding.UTF8.GetBytes(text), Encoding.UTF8.GetBytes(pattern)));
         Assert.Equal(JsonPathFailure.None, _budget.Failure);
     }
 
@@ -42,7 +42,7 @@ public sealed class JsonPatternTests
     public void Random_patterns_match_where_those_of_dotnet_do()
     {
         var random = new Random(1);
-        var cache = new PatternCache(_budget);
+        var cache = new RegexPatternCache(_budget);
         _budget.Begin(default, isLimited: false);
         int matches = 0;
         for (int round = 0; round < 1000; round++)

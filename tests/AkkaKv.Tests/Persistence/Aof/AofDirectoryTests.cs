@@ -12,7 +12,7 @@ public sealed class AofDirectoryTests : IDisposable
     public AofDirectoryTests()
     {
         _directory = Open();
-        Write(RewriteKind.BaseOnly);
+        Write(AofRewriteKind.BaseOnly);
         _directory.Continue().Dispose();
     }
 
@@ -43,44 +43,44 @@ public sealed class AofDirectoryTests : IDisposable
     }
 
     [Theory]
-    [InlineData(RewriteKind.Continued, RenameFault.BeforeRename)]
-    [InlineData(RewriteKind.Continued, RenameFault.AfterRename)]
-    [InlineData(RewriteKind.BaseOnly, RenameFault.AfterRename)]
-    [InlineData(RewriteKind.Fresh, RenameFault.BeforeRename)]
-    [InlineData(RewriteKind.Fresh, RenameFault.AfterRename)]
+    [InlineData(AofRewriteKind.Continued, RenameFault.BeforeRename)]
+    [InlineData(AofRewriteKind.Continued, RenameFault.AfterRename)]
+    [InlineData(AofRewriteKind.BaseOnly, RenameFault.AfterRename)]
+    [InlineData(AofRewriteKind.Fresh, RenameFault.BeforeRename)]
+    [InlineData(AofRewriteKind.Fresh, RenameFault.AfterRename)]
     public void A_base_that_the_disk_does_not_take_leaves_the_files_of_before_and_the_next_one_succeeds(object kind, RenameFault fault)
     {
         var before = _directory.Manifest;
-        if (kind is RewriteKind.Fresh)
+        if (kind is AofRewriteKind.Fresh)
         {
             _faults.Enqueue(RenameFault.None);
         }
 
         _faults.Enqueue(fault);
-        Assert.Throws<IOException>(() => Write((RewriteKind)kind));
+        Assert.Throws<IOException>(() => Write((AofRewriteKind)kind));
         AssertInFsync(before);
-        Write((RewriteKind)kind);
+        Write((AofRewriteKind)kind);
         Assert.Equal(2, Restarted().Base!.Sequence);
         Assert.Equal(Named, Files);
     }
 
     [Theory]
-    [InlineData(RewriteKind.Continued)]
-    [InlineData(RewriteKind.Fresh)]
+    [InlineData(AofRewriteKind.Continued)]
+    [InlineData(AofRewriteKind.Fresh)]
     public void Where_the_manifest_cannot_be_put_back_either_both_can_be_loaded_and_the_next_base_clears_up(object kind)
     {
-        if (kind is RewriteKind.Fresh)
+        if (kind is AofRewriteKind.Fresh)
         {
             _faults.Enqueue(RenameFault.None);
         }
 
         _faults.Enqueue(RenameFault.AfterRename);
         _faults.Enqueue(RenameFault.BeforeRename);
-        Assert.Throws<IOException>(() => Write((RewriteKind)kind));
+        Assert.Throws<IOException>(() => Write((AofRewriteKind)kind));
         Assert.Equal(1, _directory.Manifest.Base!.Sequence);
         Assert.All(_directory.Manifest.Loaded, file => Assert.Contains(file.Name, Files));
         Assert.Equal(2, Restarted().Base!.Sequence);
-        Write((RewriteKind)kind);
+        Write((AofRewriteKind)kind);
         Assert.Equal(3, Restarted().Base!.Sequence);
         Assert.Equal(Named, Files);
     }
@@ -89,9 +89,9 @@ public sealed class AofDirectoryTests : IDisposable
     public void A_stream_that_has_ended_gets_no_increment_behind_the_base_of_another_one()
     {
         var last = _directory.Manifest.Increments[^1];
-        Write(RewriteKind.Fresh);
+        Write(AofRewriteKind.Fresh);
         Assert.Throws<IOException>(() => _directory.BeginIncrement(last));
-        Write(RewriteKind.BaseOnly);
+        Write(AofRewriteKind.BaseOnly);
         Assert.Throws<IOException>(() => _directory.BeginIncrement(last));
         Assert.Equal(Named, Files);
     }
@@ -101,7 +101,7 @@ public sealed class AofDirectoryTests : IDisposable
     {
         using var fresh = _directory.BeginFresh();
         _directory.BeginIncrement(_directory.Manifest.Increments[^1]).Dispose();
-        WriteBase(RewriteKind.Fresh);
+        WriteBase(AofRewriteKind.Fresh);
         Assert.Equal(["appendonly.aof.2.base.rdb", "appendonly.aof.3.incr.aof"], Restarted().Loaded.Select(file => file.Name));
     }
 
@@ -121,9 +121,9 @@ public sealed class AofDirectoryTests : IDisposable
         Assert.Equal(Named, Files.Where(name => !name.StartsWith("temp-", StringComparison.Ordinal)));
     }
 
-    private void Write(RewriteKind kind)
+    private void Write(AofRewriteKind kind)
     {
-        if (kind == RewriteKind.Fresh)
+        if (kind == AofRewriteKind.Fresh)
         {
             _directory.BeginFresh().Dispose();
         }
@@ -131,7 +131,7 @@ public sealed class AofDirectoryTests : IDisposable
         WriteBase(kind);
     }
 
-    private void WriteBase(RewriteKind kind)
+    private void WriteBase(AofRewriteKind kind)
     {
         var file = _directory.NextBase(kind);
         file.Begin();

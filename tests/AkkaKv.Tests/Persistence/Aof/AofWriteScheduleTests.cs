@@ -8,17 +8,17 @@ public sealed class AofWriteScheduleTests
     [Fact]
     public void Always_fsyncs_a_block_before_it_writes_the_next() =>
         Assert.Equal(
-            AofStep.Fsync, new AofWriteSchedule { Policy = FsyncPolicy.Always }.Next(nowMs: 0, waitingBytes: 1, hasUnsynced: true, isUrgent: false, out _));
+            AofWriterStep.Fsync, new AofWriteSchedule { Policy = FsyncPolicy.Always }.Next(nowMs: 0, waitingBytes: 1, hasUnsynced: true, isUrgent: false, out _));
 
     [Fact]
     public void Always_writes_and_fsyncs_at_once()
     {
         var pacing = new AofWriteSchedule { Policy = FsyncPolicy.Always };
-        Assert.Equal(AofStep.Write, pacing.Next(1000, 10, hasUnsynced: false, isUrgent: false, out _));
+        Assert.Equal(AofWriterStep.Write, pacing.Next(1000, 10, hasUnsynced: false, isUrgent: false, out _));
         pacing.Wrote(1000);
-        Assert.Equal(AofStep.Fsync, pacing.Next(1000, 0, hasUnsynced: true, isUrgent: false, out _));
+        Assert.Equal(AofWriterStep.Fsync, pacing.Next(1000, 0, hasUnsynced: true, isUrgent: false, out _));
         pacing.Fsynced(1001);
-        Assert.Equal(AofStep.Wait, pacing.Next(1001, 0, hasUnsynced: false, isUrgent: false, out var wait));
+        Assert.Equal(AofWriterStep.Wait, pacing.Next(1001, 0, hasUnsynced: false, isUrgent: false, out var wait));
         Assert.Equal(-1, wait);
     }
 
@@ -26,19 +26,19 @@ public sealed class AofWriteScheduleTests
     public void Everysec_gathers_a_little_and_fsyncs_once_a_second()
     {
         var pacing = new AofWriteSchedule();
-        Assert.Equal(AofStep.Write, pacing.Next(1000, 10, false, false, out _));
+        Assert.Equal(AofWriterStep.Write, pacing.Next(1000, 10, false, false, out _));
         pacing.Wrote(1000);
-        Assert.Equal(AofStep.Fsync, pacing.Next(1000, 0, true, false, out _));
+        Assert.Equal(AofWriterStep.Fsync, pacing.Next(1000, 0, true, false, out _));
         pacing.Fsynced(1000);
-        Assert.Equal(AofStep.Wait, pacing.Next(1001, 10, false, false, out var gather));
+        Assert.Equal(AofWriterStep.Wait, pacing.Next(1001, 10, false, false, out var gather));
         Assert.Equal(AofWriteSchedule.GatherMs - 1, gather);
-        Assert.Equal(AofStep.Write, pacing.Next(1001, AofWriteSchedule.GatherBytesMax, false, false, out _));
-        Assert.Equal(AofStep.Write, pacing.Next(1005, 10, false, false, out _));
+        Assert.Equal(AofWriterStep.Write, pacing.Next(1001, AofWriteSchedule.GatherBytesMax, false, false, out _));
+        Assert.Equal(AofWriterStep.Write, pacing.Next(1005, 10, false, false, out _));
         pacing.Wrote(1005);
-        Assert.Equal(AofStep.Wait, pacing.Next(1006, 0, true, false, out var fsync));
+        Assert.Equal(AofWriterStep.Wait, pacing.Next(1006, 0, true, false, out var fsync));
         Assert.Equal(994, fsync);
-        Assert.Equal(AofStep.Fsync, pacing.Next(1006, 0, true, isUrgent: true, out _));
-        Assert.Equal(AofStep.Fsync, pacing.Next(2000, 0, true, false, out _));
+        Assert.Equal(AofWriterStep.Fsync, pacing.Next(1006, 0, true, isUrgent: true, out _));
+        Assert.Equal(AofWriterStep.Fsync, pacing.Next(2000, 0, true, false, out _));
     }
 
     [Fact]
@@ -46,8 +46,8 @@ public sealed class AofWriteScheduleTests
     {
         var pacing = new AofWriteSchedule { IsAwaited = true, IsFsyncing = true };
         pacing.Wrote(1000);
-        Assert.Equal(AofStep.Write, pacing.Next(1001, 10, hasUnsynced: true, isUrgent: false, out _));
-        Assert.Equal(AofStep.Wait, pacing.Next(5000, 0, hasUnsynced: true, isUrgent: true, out var wait));
+        Assert.Equal(AofWriterStep.Write, pacing.Next(1001, 10, hasUnsynced: true, isUrgent: false, out _));
+        Assert.Equal(AofWriterStep.Wait, pacing.Next(5000, 0, hasUnsynced: true, isUrgent: true, out var wait));
         Assert.Equal(-1, wait);
     }
 
@@ -55,13 +55,13 @@ public sealed class AofWriteScheduleTests
     public void Nothing_is_fsynced_with_no_or_while_a_rewrite_has_the_disk()
     {
         var pacing = new AofWriteSchedule { Policy = FsyncPolicy.No };
-        Assert.Equal(AofStep.Wait, pacing.Next(5000, 0, true, false, out var wait));
+        Assert.Equal(AofWriterStep.Wait, pacing.Next(5000, 0, true, false, out var wait));
         Assert.Equal(-1, wait);
         pacing = new AofWriteSchedule { IsFsyncSuspended = true };
-        Assert.Equal(AofStep.Wait, pacing.Next(5000, 0, true, false, out _));
+        Assert.Equal(AofWriterStep.Wait, pacing.Next(5000, 0, true, false, out _));
         pacing.Policy = FsyncPolicy.Always;
-        Assert.Equal(AofStep.Wait, pacing.Next(5000, 0, true, false, out _));
-        Assert.Equal(AofStep.Fsync, pacing.Next(5000, 0, true, isUrgent: true, out _));
+        Assert.Equal(AofWriterStep.Wait, pacing.Next(5000, 0, true, false, out _));
+        Assert.Equal(AofWriterStep.Fsync, pacing.Next(5000, 0, true, isUrgent: true, out _));
     }
 
     [Fact]
@@ -69,9 +69,9 @@ public sealed class AofWriteScheduleTests
     {
         var pacing = new AofWriteSchedule { Policy = FsyncPolicy.Always };
         pacing.Failed(1000);
-        Assert.Equal(AofStep.Wait, pacing.Next(1050, 10, true, true, out var wait));
+        Assert.Equal(AofWriterStep.Wait, pacing.Next(1050, 10, true, true, out var wait));
         Assert.Equal(50, wait);
-        Assert.Equal(AofStep.Write, pacing.Next(1100, 10, false, true, out _));
+        Assert.Equal(AofWriterStep.Write, pacing.Next(1100, 10, false, true, out _));
     }
 
     [Theory]

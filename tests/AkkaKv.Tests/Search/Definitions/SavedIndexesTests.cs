@@ -7,7 +7,7 @@ using AkkaKv.Persistence.Rdb;
 using AkkaKv.Persistence.Rdb.Indexes;
 using AkkaKv.Platform;
 using AkkaKv.Tests.Persistence;
-using static AkkaKv.Tests.Search.Definitions.RedisSearchBytes;
+using static AkkaKv.Tests.Search.Definitions.RedisSearchRdbSamples;
 
 namespace AkkaKv.Tests.Search.Definitions;
 

@@ -133,7 +133,7 @@ public sealed class ExpressionTests
     private static string Evaluate(string text)
     {
         Expression expression = ExpressionParser.Parse(text, name => Array.IndexOf(Names, name), new Dictionary<string, byte[]> { ["two"] = [(byte)'2'] });
-        var evaluation = new RowEvaluation();
+        var evaluation = new RowExpressionContext();
         evaluation.Begin(Row);
         Value result = expression.Evaluate(evaluation);
         return evaluation.Failure ?? Show(result);

@@ -68,7 +68,7 @@ internal sealed class FilterComparison(JsonPathStepBudget budget)
     /// <summary>Comparing this many bytes of a string or a name costs one step of the JSON path's evaluation budget.</summary>
     public const int BytesPerStep = 32;
 
-    private readonly PatternCache _patterns = new(budget);
+    private readonly RegexPatternCache _patterns = new(budget);
 
     public void Begin() => _patterns.Begin();
 

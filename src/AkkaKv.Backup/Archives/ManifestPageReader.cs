@@ -4,21 +4,21 @@ using AkkaKv.Backup.Archives.Format;
 
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>Reads the lists of a backup manifest (<see cref="PagedList{T}"/>), whose older items are stored in separate files called pages. It caches the most recently read pages.</summary>
+/// <summary>Reads the lists of a backup manifest (<see cref="ManifestPagedList{T}"/>), whose older items are stored in separate files called pages. It caches the most recently read pages.</summary>
 /// <param name="files">Access to the archive's files.</param>
 /// <param name="damaged">An optional callback for each damaged page (a file with older manifest entries). If it is set, a damaged page is treated as empty.</param>
-internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? damaged = null)
+internal sealed class ManifestPageReader(ArchiveFiles files, Action<BackupException>? damaged = null)
 {
     private const int CachedPages = 32;
 
     private readonly OrderedDictionary<StoredFile, object> _cache = [];
 
-    public IAsyncEnumerable<T> WalkAsync<T>(string folder, PagedListType<T> kind, PagedList<T> list, CancellationToken stop) =>
+    public IAsyncEnumerable<T> WalkAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, CancellationToken stop) =>
         WalkAsync(folder, kind, list, long.MinValue, long.MaxValue, stop);
 
     /// <summary>The items with a key from <paramref name="min"/> to <paramref name="max"/>, in the list's order.</summary>
     public async IAsyncEnumerable<T> WalkAsync<T>(
-        string folder, PagedListType<T> kind, PagedList<T> list, long min, long max, [EnumeratorCancellation] CancellationToken stop)
+        string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, long min, long max, [EnumeratorCancellation] CancellationToken stop)
     {
         foreach (var link in list.Pages.Where(link => link.Max >= min && link.Min <= max))
         {
@@ -35,7 +35,7 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
     }
 
     /// <summary>The first item with a key from <paramref name="min"/> to <paramref name="max"/>.</summary>
-    public async Task<T?> FindFirstAsync<T>(string folder, PagedListType<T> kind, PagedList<T> list, long min, long max, CancellationToken stop)
+    public async Task<T?> FindFirstAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, long min, long max, CancellationToken stop)
     {
         await foreach (var item in WalkAsync(folder, kind, list, min, max, stop))
         {
@@ -46,14 +46,14 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
     }
 
     /// <summary>Finds the last item of a backup manifest's list whose key is at most <paramref name="max"/>.</summary>
-    public async Task<T?> FindLastAsync<T>(string folder, PagedListType<T> kind, PagedList<T> list, long max, CancellationToken stop)
+    public async Task<T?> FindLastAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, long max, CancellationToken stop)
         where T : class =>
         list.Items.LastOrDefault(item => kind.Keys(item).Min <= max)
         ?? (list.Pages.LastOrDefault(link => link.Min <= max) is { } last
             ? await FindLastAsync(folder, kind, await ReadAsync(folder, kind, last, stop), max, stop)
             : null);
 
-    public async Task<List<T>> ReadAllAsync<T>(string folder, PagedListType<T> kind, PagedList<T> list, CancellationToken stop)
+    public async Task<List<T>> ReadAllAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, CancellationToken stop)
     {
         var items = new List<T>();
         foreach (var page in await ConcurrentStoreCalls.MapAsync(list.Pages, link => ReadAsync(folder, kind, link, stop)))
@@ -69,7 +69,7 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
         [.. await ReadAllAsync(ArchiveNames.Index(backup), ManifestListTypes.Chains, manifest.EndedChains, stop), .. manifest.Chains];
 
     /// <summary>Collects the names of all files (pages) that store a backup manifest's list. The pages form a tree, whose leaves need not be read for this.</summary>
-    public async Task CollectNamesAsync<T>(string folder, PagedListType<T> kind, PagedList<T> list, HashSet<string> names, CancellationToken stop)
+    public async Task CollectNamesAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, HashSet<string> names, CancellationToken stop)
     {
         names.UnionWith(list.Pages.Select(link => link.File.Name));
         foreach (var page in await ConcurrentStoreCalls.MapAsync(list.Pages.Where(link => link.Level > 0), link => ReadAsync(folder, kind, link, stop)))
@@ -78,9 +78,9 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
         }
     }
 
-    public async Task<PagedList<T>> ReadAsync<T>(string folder, PagedListType<T> kind, PageLink link, CancellationToken stop)
+    public async Task<ManifestPagedList<T>> ReadAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPageLink link, CancellationToken stop)
     {
-        if (_cache.TryGetValue(link.File, out var cached) && cached is PagedList<T> known)
+        if (_cache.TryGetValue(link.File, out var cached) && cached is ManifestPagedList<T> known)
         {
             return known;
         }
@@ -88,7 +88,7 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
         try
         {
             var bytes = await files.ReadAsync(folder, link.File, stop);
-            var page = await files.Loop.OffloadAsync(() => ManifestJson.Read<PagedList<T>>(
+            var page = await files.Loop.OffloadAsync(() => ManifestJson.Read<ManifestPagedList<T>>(
                 files.PathOf($"{folder}/{link.File.Name}"), bytes, list => kind.IsValid(list) && list.Pages.All(child => child.Level < link.Level)));
             ArrayPool<byte>.Shared.Return(bytes.Array!);
             if (_cache.Count == CachedPages)
@@ -102,7 +102,7 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
         catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged && damaged is not null)
         {
             damaged(e);
-            return new PagedList<T>([], []);
+            return new ManifestPagedList<T>([], []);
         }
     }
 }

@@ -7,7 +7,7 @@ namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 /// A regular expression's compilation cost is charged to the step budget at its first use in each command, even if it is already cached. The outcome of a
 /// command must not depend on the commands before it.
 /// </remarks>
-internal sealed class PatternCache(JsonPathStepBudget budget)
+internal sealed class RegexPatternCache(JsonPathStepBudget budget)
 {
     private const int Capacity = 16;
     private const int CompilationStepsPerByte = 256;

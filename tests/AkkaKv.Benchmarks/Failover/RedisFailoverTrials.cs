@@ -8,7 +8,7 @@ namespace AkkaKv.Benchmarks.Failover;
 /// Failover trials with Redis: one master, two replicas and three sentinels with down-after-milliseconds 1000. There is no router, so the client does what
 /// client libraries do: it asks a sentinel for the master whenever a write fails or is not answered within 100 ms.
 /// </summary>
-internal sealed class RedisTrials : IDisposable
+internal sealed class RedisFailoverTrials : IDisposable
 {
     private const int ReplyLimitMs = 100;
 
@@ -20,7 +20,7 @@ internal sealed class RedisTrials : IDisposable
     private readonly List<IPEndPoint> _sentinelAddresses = [];
     private readonly HostNetwork? _network;
 
-    private RedisTrials(int basePort, HostNetwork? network)
+    private RedisFailoverTrials(int basePort, HostNetwork? network)
     {
         _network = network;
         IPEndPoint? master = null;
@@ -55,7 +55,7 @@ internal sealed class RedisTrials : IDisposable
     /// <param name="network">The network that gives each server its own host; null to use loopback.</param>
     public static void Execute(FailoverOptions options, HostNetwork? network)
     {
-        using var redis = new RedisTrials(options.BasePort + 100, network);
+        using var redis = new RedisFailoverTrials(options.BasePort + 100, network);
         Console.WriteLine();
         WriteGapTable.WriteHeader();
         foreach (var kind in options.Kinds.Where(kind => kind is FailoverKind.Kill or FailoverKind.Stop or FailoverKind.Cut))

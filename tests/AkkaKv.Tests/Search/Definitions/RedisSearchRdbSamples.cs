@@ -6,7 +6,7 @@ using static AkkaKv.Tests.Persistence.RdbBytes;
 namespace AkkaKv.Tests.Search.Definitions;
 
 /// <summary>Hand-made samples of the data that Redis's search module saves. No file written by the module itself was available.</summary>
-internal static class RedisSearchBytes
+internal static class RedisSearchRdbSamples
 {
     /// <summary>The flags of a search index that keeps offsets, fields and frequencies.</summary>
     public const int UsualFlags = 0x53;

@@ -2,8 +2,8 @@ using AkkaKv.Backup.Archives.Format;
 
 namespace AkkaKv.Backup.Archives.Writing;
 
-/// <summary>Names and writes the archive files of one backup run. It also makes updated copies of the manifest's lists (<see cref="PagedList{T}"/>), whose older items are stored in separate files.</summary>
-internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken stop)
+/// <summary>Names and writes the archive files of one backup run. It also makes updated copies of the manifest's lists (<see cref="ManifestPagedList{T}"/>), whose older items are stored in separate files.</summary>
+internal sealed class ManifestPageWriter(ArchiveFiles files, int run, CancellationToken stop)
 {
     private const int LinksPerPage = 16;
 
@@ -12,7 +12,7 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
 
     private long _lastNumber;
 
-    public PageReader Reader { get; } = new(files);
+    public ManifestPageReader Reader { get; } = new(files);
 
     public string NextSerial() => ArchiveNames.Serial(run, ++_lastNumber);
 
@@ -27,33 +27,33 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
     }
 
     /// <summary>Builds a backup manifest's list from its existing page files and the newer items, and moves the items that do not fit in the manifest into new page files.</summary>
-    public async Task<PagedList<T>> BuildAsync<T>(string folder, PagedListType<T> kind, PageLink[] pages, T[] items)
+    public async Task<ManifestPagedList<T>> BuildAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPageLink[] pages, T[] items)
     {
         var paged = Math.Max(0, items.Length - KeptItems) / kind.PageItems * kind.PageItems;
         foreach (var link in await ConcurrentStoreCalls.MapAsync(
-            items[..paged].Chunk(kind.PageItems), chunk => WritePageAsync(folder, kind, new PagedList<T>([], chunk))))
+            items[..paged].Chunk(kind.PageItems), chunk => WritePageAsync(folder, kind, new ManifestPagedList<T>([], chunk))))
         {
             pages = [.. pages, link];
             while (pages.Length >= LinksPerPage && pages[^LinksPerPage].Level == pages[^1].Level)
             {
-                pages = [.. pages[..^LinksPerPage], await WritePageAsync(folder, kind, new PagedList<T>(pages[^LinksPerPage..], []))];
+                pages = [.. pages[..^LinksPerPage], await WritePageAsync(folder, kind, new ManifestPagedList<T>(pages[^LinksPerPage..], []))];
             }
         }
 
-        return new PagedList<T>(pages, items[paged..]);
+        return new ManifestPagedList<T>(pages, items[paged..]);
     }
 
     /// <summary>Moves all items of a finished list out of the backup manifest into page files, so that the manifest keeps only one reference to them.</summary>
-    public async Task<PagedList<T>> CloseAsync<T>(string folder, PagedListType<T> kind, PagedList<T> list) =>
-        list.Pages.Length + list.Items.Length <= KeptItems ? list : new PagedList<T>([await WritePageAsync(folder, kind, list)], []);
+    public async Task<ManifestPagedList<T>> CloseAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list) =>
+        list.Pages.Length + list.Items.Length <= KeptItems ? list : new ManifestPagedList<T>([await WritePageAsync(folder, kind, list)], []);
 
     /// <summary>Removes items from the front of a backup manifest's list while <paramref name="drops"/> returns true. A file of items whose keys are all below <paramref name="unreadBelow"/> is dropped without being read.</summary>
-    public async Task<PagedList<T>> DropAsync<T>(
-        string folder, PagedListType<T> kind, PagedList<T> list, Func<T, bool> drops, long unreadBelow, UnusedArchiveFiles unused)
+    public async Task<ManifestPagedList<T>> DropAsync<T>(
+        string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, Func<T, bool> drops, long unreadBelow, UnusedArchiveFiles unused)
     {
         foreach (var (i, link) in list.Pages.Index())
         {
-            var rest = new PagedList<T>([], []);
+            var rest = new ManifestPagedList<T>([], []);
             if (link.Level > 0 || link.Max >= unreadBelow)
             {
                 var page = await Reader.ReadAsync(folder, kind, link, stop);
@@ -72,13 +72,13 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
         }
 
         T[] items = [.. list.Items.SkipWhile(drops)];
-        return list.Pages.Length == 0 && items.Length == list.Items.Length ? list : new PagedList<T>([], items);
+        return list.Pages.Length == 0 && items.Length == list.Items.Length ? list : new ManifestPagedList<T>([], items);
     }
 
-    private async Task<PageLink> WritePageAsync<T>(string folder, PagedListType<T> kind, PagedList<T> page)
+    private async Task<ManifestPageLink> WritePageAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> page)
     {
         var keys = page.Pages.Select(link => (link.Min, link.Max)).Concat(page.Items.Select(kind.Keys)).ToList();
         var file = await WriteFileAsync(folder, ".json", await files.Loop.OffloadAsync(() => ManifestJson.Write(page)));
-        return new PageLink(file, page.Pages.Max(link => (int?)link.Level + 1) ?? 0, keys.Min(key => key.Min), keys.Max(key => key.Max));
+        return new ManifestPageLink(file, page.Pages.Max(link => (int?)link.Level + 1) ?? 0, keys.Min(key => key.Min), keys.Max(key => key.Max));
     }
 }

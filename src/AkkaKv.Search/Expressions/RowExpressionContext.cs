@@ -4,7 +4,7 @@ namespace AkkaKv.Search.Expressions;
 /// State shared by the expressions of one row. A failure is recorded instead of thrown, because an index's filter often meets documents without a field and
 /// must not allocate for them. Results after a failure are meaningless.
 /// </summary>
-internal sealed class RowEvaluation
+internal sealed class RowExpressionContext
 {
     /// <summary>The bytes that all expressions may read and build for one row. A row is computed in one step, and this bounds that step.</summary>
     public const int RowWorkMaxBytes = 8 * 1024 * 1024;

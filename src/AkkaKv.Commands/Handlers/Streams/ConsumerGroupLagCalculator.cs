@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Streams;
 namespace AkkaKv.Commands.Handlers.Streams;
 
 /// <summary>A group's entries-read and lag. Redis has corrected the rules since 7.0, so they follow <c>redis-version</c>.</summary>
-internal static class GroupProgress
+internal static class ConsumerGroupLagCalculator
 {
     /// <summary>Computes a consumer group's entries-read counter after the next stream entry is delivered to the group.</summary>
     public static long EntriesReadWith(this CommandContext context, in StreamView view, StreamGroup group, StreamId next)

@@ -3,7 +3,7 @@ using AkkaKv.Benchmarks.SideBySide;
 namespace AkkaKv.Benchmarks.Backups;
 
 /// <summary>Measures the time and memory that the backup and restore commands take.</summary>
-internal static class BackupToolCosts
+internal static class BackupToolCostBenchmark
 {
     private const double Megabyte = 1024 * 1024;
 

@@ -8,7 +8,7 @@ using Amazon.S3;
 namespace AkkaKv.Server.Backups;
 
 /// <summary>Makes calls to one bucket on the thread pool, with a time limit, and turns their failures into <see cref="BackupException"/>s.</summary>
-internal sealed class S3Calls(Func<AmazonS3Client> connect, string bucket, TimeSpan timeout) : IDisposable
+internal sealed class S3RequestRunner(Func<AmazonS3Client> connect, string bucket, TimeSpan timeout) : IDisposable
 {
     /// <summary>The lowest S3 transfer rate, in bytes per millisecond; a slower transfer counts as stalled.</summary>
     private const int BytesPerMsMin = 64;

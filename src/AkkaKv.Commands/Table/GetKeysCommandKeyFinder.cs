@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Table;
 /// Finds the keys for COMMAND GETKEYS, whose request is not executed and may be malformed. If a key specification does not fit, Redis falls back to parsing the
 /// key count like C's atoi, so <c>SINTERCARD 1.5 a</c> has one key.
 /// </summary>
-internal static class GetKeysExtraction
+internal static class GetKeysCommandKeyFinder
 {
     /// <summary>The specification for keys whose access flags are unknown.</summary>
     private static readonly KeySpec Unflagged = KeySpec.Range("", 0);

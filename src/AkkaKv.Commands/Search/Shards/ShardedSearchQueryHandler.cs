@@ -12,7 +12,7 @@ namespace AkkaKv.Commands.Search.Shards;
 internal delegate IQueryRequest RequestReader(CommandContext context, in Arguments request, IndexDefinition index);
 
 /// <summary>Runs FT.SEARCH and FT.AGGREGATE on a node of a sharded cluster. It runs the query stage that a router requests, or the whole query if this shard owns every hash slot.</summary>
-internal static class ShardQueries
+internal static class ShardedSearchQueryHandler
 {
     /// <summary>
     /// The size limit for a shard's partial query result. The router and the merging master each hold the partial results of all shards, more than once.

@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>A stream's state for idempotent XADD, in a separate block so that other streams do not pay for it.</summary>
 [StructLayout(LayoutKind.Sequential)]
-internal unsafe struct ProducersRoot
+internal unsafe struct IdempotentProducersRoot
 {
     // The cap on the expiry time of idempotent ids: later than any clock, and exactly representable as a score.
     private const ulong LatestMs = 1UL << 52;
@@ -28,9 +28,9 @@ internal unsafe struct ProducersRoot
 
     public readonly IdempotencyState State => new(DurationSeconds, MaxSize, Producers.Count, IdCount, Added, Duplicates);
 
-    public static ProducersRoot* Create(NativeHeap heap)
+    public static IdempotentProducersRoot* Create(NativeHeap heap)
     {
-        var root = (ProducersRoot*)heap.Allocate(sizeof(ProducersRoot), out _);
+        var root = (IdempotentProducersRoot*)heap.Allocate(sizeof(IdempotentProducersRoot), out _);
         *root = default;
         return root;
     }
@@ -42,7 +42,7 @@ internal unsafe struct ProducersRoot
     public static long NextExpiryMs(EntryBlock stream) =>
         (long)Math.Min(new IdTree(&Of(stream)->ByExpiry, null).First.Id.Ms, LatestMs) + (Of(stream)->DurationSeconds * 1000L);
 
-    public static ProducersRoot* Copy(ProducersRoot* source, NativeHeap heap, KeyHasher hasher)
+    public static IdempotentProducersRoot* Copy(IdempotentProducersRoot* source, NativeHeap heap, KeyHasher hasher)
     {
         var root = Create(heap);
         *root = *source;
@@ -58,7 +58,7 @@ internal unsafe struct ProducersRoot
     }
 
     /// <summary>Adds a new producer to the stream's idempotency state.</summary>
-    public static void Insert(ProducersRoot* root, EntryBlock producer, NativeHeap heap, KeyHasher hasher)
+    public static void Insert(IdempotentProducersRoot* root, EntryBlock producer, NativeHeap heap, KeyHasher hasher)
     {
         var table = new HashTable(&root->Producers, heap, hasher);
         table.Step();
@@ -67,7 +67,7 @@ internal unsafe struct ProducersRoot
     }
 
     /// <summary>Frees the stream's producers of idempotent XADD until <paramref name="budget"/> is used up, and returns true when none is left. This header itself is not freed.</summary>
-    public static bool FreeProducers(ProducersRoot* root, NativeHeap heap, ref int budget)
+    public static bool FreeProducers(IdempotentProducersRoot* root, NativeHeap heap, ref int budget)
     {
         var byExpiry = new IdTree(&root->ByExpiry, heap);
         while (byExpiry.Count > 0)
@@ -92,7 +92,7 @@ internal unsafe struct ProducersRoot
     }
 
     /// <summary>Frees a stream's state for idempotent XADD. All its producers must already have been freed.</summary>
-    public static void Free(ProducersRoot* root, NativeHeap heap) => heap.Free((byte*)root, SizeClasses.ClassOf(sizeof(ProducersRoot)));
+    public static void Free(IdempotentProducersRoot* root, NativeHeap heap) => heap.Free((byte*)root, SizeClasses.ClassOf(sizeof(IdempotentProducersRoot)));
 
-    private static ProducersRoot* Of(EntryBlock stream) => ((StreamRoot*)stream.ValueAddress)->Producers;
+    private static IdempotentProducersRoot* Of(EntryBlock stream) => ((StreamRoot*)stream.ValueAddress)->Producers;
 }

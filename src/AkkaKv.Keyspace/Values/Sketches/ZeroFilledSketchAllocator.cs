@@ -1,7 +1,7 @@
 namespace AkkaKv.Keyspace.Values.Sketches;
 
 /// <summary>A sketch is one buffer without pointers, so the database frees, measures, copies and defragments it as bytes.</summary>
-internal static class SketchBufferFactory
+internal static class ZeroFilledSketchAllocator
 {
     /// <summary>Gives a key a value filled with zeros and no expiry, whatever it had before. If there is no memory, nothing changes.</summary>
     public static ValueLocation Create(Database database, ReadOnlySpan<byte> key, DataType type, int length)

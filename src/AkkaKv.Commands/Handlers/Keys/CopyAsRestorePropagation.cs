@@ -5,7 +5,7 @@ using AkkaKv.Persistence.Rdb;
 namespace AkkaKv.Commands.Handlers.Keys;
 
 /// <summary>Propagates a COPY as RESTORE if Redis cannot copy the value's type. A Redis replica would skip the COPY and still confirm it.</summary>
-internal static class CopyAsRestore
+internal static class CopyAsRestorePropagation
 {
     // Half the maximum argument length, since the serialized form can be larger than the value.
     private const long ValueBytesMax = Database.MaxLength / 2;

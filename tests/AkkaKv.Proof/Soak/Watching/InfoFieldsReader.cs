@@ -7,7 +7,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.Proof.Soak.Watching;
 
 /// <summary>Sends INFO directly to a server process, bypassing the fault-injecting proxies.</summary>
-internal static class InfoFields
+internal static class InfoFieldsReader
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(700);
 

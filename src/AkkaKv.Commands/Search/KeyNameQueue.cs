@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace AkkaKv.Commands.Search;
 
 /// <summary>A first-in, first-out queue of key names. The names are copied into one buffer, which is reused once the queue is empty.</summary>
-internal sealed class KeyQueue
+internal sealed class KeyNameQueue
 {
     private const int LargestKept = 64 * 1024;
 

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Cluster;
 /// A node that was killed and restarted becomes a member only after the others agree that its former process is gone. That can take ten seconds, and the node
 /// may be master long before then. A seed node that is not a sentinel has no sentinel actor and drops the messages.
 /// </remarks>
-internal sealed class SentinelRefs(IClusterLinks links)
+internal sealed class SentinelMailboxes(IClusterLinks links)
 {
     private readonly Dictionary<HostPort, IMailbox> _sentinels = links.Seeds.Distinct().ToDictionary(seed => seed, seed => links.At(seed, ActorNames.Sentinel));
 

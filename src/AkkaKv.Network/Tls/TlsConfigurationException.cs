@@ -4,7 +4,7 @@ namespace AkkaKv.Network.Tls;
 /// <param name="setting">The last part of the setting's path, such as <c>cert-file</c>.</param>
 /// <param name="message">A description of the TLS problem, which never contains a secret.</param>
 /// <param name="inner">The exception that caused the TLS failure, if any.</param>
-public sealed class TlsFailure(string setting, string message, Exception? inner = null) : Exception(message, inner)
+public sealed class TlsConfigurationException(string setting, string message, Exception? inner = null) : Exception(message, inner)
 {
     /// <summary>The last part of the path of the TLS setting that cannot be applied.</summary>
     public string Setting => setting;
