@@ -72,7 +72,10 @@ public sealed class CommandContext
     /// <summary>Whether the command comes from this server's master. Such commands ignore local expiry and read-only mode.</summary>
     public bool IsFromMaster => Session.Kind == SessionKind.Master;
 
-    /// <summary>Whether the command replays a write from another server: this server's master, the source of a slot move, or a server whose data is being imported. Only that other server decides which keys have expired.</summary>
+    /// <summary>
+    /// Whether the command replays a write from another server: this server's master, the source of a slot move, or a server whose data is being imported. Only
+    /// that other server decides which keys have expired.
+    /// </summary>
     internal bool IsReplicated => IsFromMaster || Session.Import is not null || (Session.ReplaysStream && IsFromImportTool);
 
     /// <summary>
@@ -226,7 +229,10 @@ public sealed class CommandContext
         }
     }
 
-    /// <summary>Returns the type of a key that was looked up, to be passed to <see cref="NotifyOverwrite"/>. Returns null if the key is missing, or if keyspace events for overwritten keys are off.</summary>
+    /// <summary>
+    /// Returns the type of a key that was looked up, to be passed to <see cref="NotifyOverwrite"/>. Returns null if the key is missing, or if keyspace events
+    /// for overwritten keys are off.
+    /// </summary>
     internal DataType? TypeAt(Database database, ReadOnlySpan<byte> key) =>
         Engine.KeyChanges.AnnouncesOverwrites && database.Find(key) is { Exists: true } entry ? entry.Type : null;
 

@@ -409,7 +409,9 @@ public sealed class CommandEngine : IDisposable
     /// <summary>The text of INFO EVERYTHING, outside of any command.</summary>
     public string Describe(long nowMs) => InfoCommand.Everything(new CommandContext(this) { NowMs = nowMs });
 
-    /// <summary>Blocks the session until the wait described by <paramref name="state"/> ends; the command's handler writes no reply. Not allowed inside a transaction.</summary>
+    /// <summary>
+    /// Blocks the session until the wait described by <paramref name="state"/> ends; the command's handler writes no reply. Not allowed inside a transaction.
+    /// </summary>
     internal void Block(ClientSession session, BlockedState state)
     {
         session.Blocked = state;

@@ -71,7 +71,8 @@ internal static partial class EnvironmentLayer
         foreach (string path in known.Settings.Keys.Where(path => path.StartsWith("akkakv.", StringComparison.Ordinal)))
         {
             paths.TryAdd(VariableOf(path), path);
-            // If a configuration file names a master for the sentinel to watch, environment variables may set any of that master's settings, not only those in the file.
+            // If a configuration file names a master for the sentinel to watch, environment variables may set any of that master's settings, not only those in
+            // the file.
             string[] parts = SettingPath.Split(path);
             if (path.StartsWith(Masters + ".", StringComparison.Ordinal) && parts.Length == 5)
             {

@@ -46,7 +46,9 @@ internal static partial class NodeLog
     [LoggerMessage(5, LogLevel.Information, "{Path} was changed in the configuration since CONFIG REWRITE saved it, so the configuration's value is used")]
     public static partial void RewriteOverruled(ILogger log, string path);
 
-    /// <summary>Logs that settings which the operator has since changed in the configuration could not be removed from the file that CONFIG REWRITE saved.</summary>
+    /// <summary>
+    /// Logs that settings which the operator has since changed in the configuration could not be removed from the file that CONFIG REWRITE saved.
+    /// </summary>
     [LoggerMessage(14, LogLevel.Warning, "Cannot remove outdated settings from {File}: {Reason}. Send CONFIG REWRITE when the disk works again")]
     public static partial void RewriteNotDropped(ILogger log, string file, string reason);
 

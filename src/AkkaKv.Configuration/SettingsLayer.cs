@@ -20,7 +20,10 @@ internal sealed class SettingsLayer
     public void Remove(string path) => _settings.Remove(path);
 
     /// <summary>Overrides this layer's settings with those of another.</summary>
-    /// <remarks>A secret can be given directly or as a file name. Either form in the overriding layer replaces the other form in this layer. An empty value replaces nothing, so an unset variable cannot remove a password file.</remarks>
+    /// <remarks>
+    /// A secret can be given directly or as a file name. Either form in the overriding layer replaces the other form in this layer. An empty value replaces
+    /// nothing, so an unset variable cannot remove a password file.
+    /// </remarks>
     public void Override(SettingsLayer over)
     {
         foreach ((string path, (SettingEntry entry, SettingSource _)) in over._settings)

@@ -6,7 +6,9 @@ public class HoconLiteral : IHoconElement
     /// <summary>The literal's text; null for the unquoted <c>null</c>.</summary>
     public string? Value { get; set; }
 
-    /// <summary>Whether this literal is the white space between two parts of a concatenated HOCON value. Such white space is kept only if both parts are strings.</summary>
+    /// <summary>
+    /// Whether this literal is the white space between two parts of a concatenated HOCON value. Such white space is kept only if both parts are strings.
+    /// </summary>
     internal bool IsSeparator { get; init; }
 
     /// <inheritdoc/>

@@ -289,7 +289,8 @@ public sealed class HoconParser
             }
             comma = false;
             var element = new HoconValue();
-            // An object inside an array has no path of its own. But a substitution that is a direct element of the array may refer to the field that holds the array.
+            // An object inside an array has no path of its own. But a substitution that is a direct element of the array may refer to the field that holds the
+            // array.
             if (_in.Current == '{')
             {
                 ParseValue(element, field, null);

@@ -19,7 +19,9 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>Whether the HOCON value has no element, or only an empty object.</summary>
     public bool IsEmpty => Values.Count == 0 || (Values is [HoconObject { Items.Count: 0 }]);
 
-    /// <summary>The value that an earlier definition in the HOCON text gave to the same field. A self-reference resolves to that value, and an object merges with it.</summary>
+    /// <summary>
+    /// The value that an earlier definition in the HOCON text gave to the same field. A self-reference resolves to that value, and an object merges with it.
+    /// </summary>
     internal HoconValue? Prior { get; set; }
 
     /// <summary>True if an element is a substitution.</summary>
@@ -208,7 +210,10 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>Describes the HOCON value in a few words, for error messages.</summary>
     public string Describe() => IsObject() ? "an object" : IsArray() ? $"the array {this}" : IsString() ? $"'{GetString()}'" : "nothing";
 
-    /// <summary>Returns the HOCON object that is this value's last element, first appending an empty object if the last element is not an object. Fields added to that object override all earlier fields.</summary>
+    /// <summary>
+    /// Returns the HOCON object that is this value's last element, first appending an empty object if the last element is not an object. Fields added to that
+    /// object override all earlier fields.
+    /// </summary>
     internal HoconObject OwnObject()
     {
         if (Values.Count > 0 && Values[^1] is HoconObject last)
@@ -233,7 +238,10 @@ public class HoconValue : IMightBeAHoconObject
     internal bool OnlyFoundNothing =>
         HasSubstitution && Values.TrueForAll(v => v is HoconSubstitution { ResolvedValue: null } or HoconLiteral { IsSeparator: true });
 
-    /// <summary>Returns the elements that make up the value, leaving out unresolved optional substitutions and white space next to arrays and objects. If the value has only unresolved optional substitutions, returns the elements of the field's previous value.</summary>
+    /// <summary>
+    /// Returns the elements that make up the value, leaving out unresolved optional substitutions and white space next to arrays and objects. If the value has
+    /// only unresolved optional substitutions, returns the elements of the field's previous value.
+    /// </summary>
     internal IEnumerable<IHoconElement> GetEffectiveElements()
     {
         if (OnlyFoundNothing)

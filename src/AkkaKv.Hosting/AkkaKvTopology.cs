@@ -66,7 +66,8 @@ public sealed class AkkaKvTopology : IAsyncDisposable
             AkkaKvServer master = await Start("data-1").ConfigureAwait(false);
             AkkaKvServer[] followers = await Task.WhenAll(Enumerable.Range(2, replicas).Select(number =>
                 Start($"data-{number}", ("replication.replicaof", master.EndPoint.ToString())))).ConfigureAwait(false);
-            // Wait for the replicas before starting the sentinel. It immediately discovers the replicas that are already attached to the master, but finds later ones only after ten seconds.
+            // Wait for the replicas before starting the sentinel. It immediately discovers the replicas that are already attached to the master, but finds
+            // later ones only after ten seconds.
             foreach (AkkaKvServer follower in followers)
             {
                 await WaitAsync(follower, report => NodeHealth.Problem(report) is null, deadline.Token).ConfigureAwait(false);

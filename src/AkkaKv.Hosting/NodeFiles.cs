@@ -103,7 +103,10 @@ internal sealed class NodeFiles : IDisposable
         }
     }
 
-    /// <summary>Converts the embedded node's options to configuration settings. The node's name is fixed, so that it finds its files even if its port changes at each start.</summary>
+    /// <summary>
+    /// Converts the embedded node's options to configuration settings. The node's name is fixed, so that it finds its files even if its port changes at each
+    /// start.
+    /// </summary>
     private static IEnumerable<(string Path, string? Text, string Where)> Given(AkkaKvOptions options, int port, string? temporary)
     {
         yield return ("akkakv.name", "akkakv", nameof(AkkaKvOptions));

@@ -102,7 +102,9 @@ public sealed class Database
         return new Entry(table.Find(key, table.Hash(key)));
     }
 
-    /// <summary>Sets a key to a string value, replacing any value, with an expiry or <see cref="NoExpiry"/>. An existing key keeps its LRU or LFU eviction data.</summary>
+    /// <summary>
+    /// Sets a key to a string value, replacing any value, with an expiry or <see cref="NoExpiry"/>. An existing key keeps its LRU or LFU eviction data.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">Key or value is longer than <see cref="MaxLength"/>.</exception>
     public Entry SetString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
@@ -162,7 +164,11 @@ public sealed class Database
         return new Entry(slot);
     }
 
-    /// <summary>Overwrites the string of a key that was just looked up, keeping its expiry and avoiding the second lookup of <see cref="SetString"/>. Returns false and changes nothing unless the old string is stored inside the key's memory block and the new one has a suitable size for that block. Entries returned earlier stay valid.</summary>
+    /// <summary>
+    /// Overwrites the string of a key that was just looked up, keeping its expiry and avoiding the second lookup of <see cref="SetString"/>. Returns false and
+    /// changes nothing unless the old string is stored inside the key's memory block and the new one has a suitable size for that block. Entries returned
+    /// earlier stay valid.
+    /// </summary>
     public bool TryOverwriteString(Entry entry, ReadOnlySpan<byte> value)
     {
         var block = entry.Block;
@@ -404,7 +410,10 @@ public sealed class Database
         return Table.IsResizing;
     }
 
-    /// <summary>Incrementally moves keys out of mostly empty memory pages, so that the pages can be returned to the system. Returns whether a pass over all keys is complete.</summary>
+    /// <summary>
+    /// Incrementally moves keys out of mostly empty memory pages, so that the pages can be returned to the system. Returns whether a pass over all keys is
+    /// complete.
+    /// </summary>
     /// <param name="budget">
     /// Roughly how many keys, fields and members to examine; reduced by the work done. 1,000 take up to a few hundred microseconds.
     /// </param>

@@ -143,7 +143,9 @@ internal sealed unsafe class DatabaseContents : IDisposable
         }
     }
 
-    /// <summary>Removes a key from the expiry indexes for hash fields and for the deduplication ids of idempotent XADD. Call this before the key is removed or renamed.</summary>
+    /// <summary>
+    /// Removes a key from the expiry indexes for hash fields and for the deduplication ids of idempotent XADD. Call this before the key is removed or renamed.
+    /// </summary>
     public void ForgetExpiringFields(EntryBlock entry)
     {
         if (entry.HasExpiringFields)

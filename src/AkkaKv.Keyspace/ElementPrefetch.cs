@@ -55,7 +55,10 @@ public sealed unsafe class ElementPrefetch
         _count = 0;
     }
 
-    /// <summary>Prefetches into the CPU cache the elements that a command such as SRANDMEMBER would pick from the collection, given these random numbers and the collection's current content.</summary>
+    /// <summary>
+    /// Prefetches into the CPU cache the elements that a command such as SRANDMEMBER would pick from the collection, given these random numbers and the
+    /// collection's current content.
+    /// </summary>
     public static void LoadRandom(Database database, Entry entry, ReadOnlySpan<ulong> draws)
     {
         var table = TableOf(database, entry);

@@ -36,7 +36,8 @@ internal readonly unsafe struct EntryBlock
     private const byte ExpirySpaceFlag = 1;
     private const byte WideFlag = 2;
 
-    // An entry's header has a short and a wide form. Each flag mask below includes the Wide flag, because the short form uses the same bits for the size of the entry's memory block.
+    // An entry's header has a short and a wide form. Each flag mask below includes the Wide flag, because the short form uses the same bits for the size of the
+    // entry's memory block.
     private const byte LongKeyFlags = WideFlag | 4;
     private const byte OutlinedFlags = WideFlag | 8;
     private const byte NarrowSizeMask = 0xFC;
@@ -64,7 +65,10 @@ internal readonly unsafe struct EntryBlock
     /// <summary>The memory layout of a non-string value.</summary>
     public ValueLayout Layout => Type == DataType.String ? ValueLayout.Packed : (ValueLayout)(*_block >> 4);
 
-    /// <summary>Whether the value is a large data structure that spans several memory blocks. The entry then holds only the structure's header, which points to those blocks.</summary>
+    /// <summary>
+    /// Whether the value is a large data structure that spans several memory blocks. The entry then holds only the structure's header, which points to those
+    /// blocks.
+    /// </summary>
     public bool IsStructured => (*_block & ((int)ValueLayout.Structured << 4)) != 0 && Type != DataType.String;
 
     /// <summary>Whether the value is a hash with at least one expiring field.</summary>
@@ -155,7 +159,9 @@ internal readonly unsafe struct EntryBlock
         get => IsWide ? WideValueCapacity : _block + NarrowSize - (Tail + _block[7]);
     }
 
-    /// <summary>The bytes of native memory that the entry takes. For a large collection, this excludes the separate memory blocks that hold its elements.</summary>
+    /// <summary>
+    /// The bytes of native memory that the entry takes. For a large collection, this excludes the separate memory blocks that hold its elements.
+    /// </summary>
     public long Cost
     {
         get
@@ -196,7 +202,11 @@ internal readonly unsafe struct EntryBlock
         ? LargeBlock.Of(WideValueAddress)->Capacity
         : _block + NativeHeap.CapacityOf(_block, _block[2]) - WideKeyEnd;
 
-    /// <summary>Allocates an entry with the key, room for <paramref name="valueCapacity"/> bytes of value, and undefined content of length <paramref name="valueLength"/>. If the entry would exceed the slab allocator's largest block size, a value larger than a pointer is stored in a separate allocation.</summary>
+    /// <summary>
+    /// Allocates an entry with the key, room for <paramref name="valueCapacity"/> bytes of value, and undefined content of length
+    /// <paramref name="valueLength"/>. If the entry would exceed the slab allocator's largest block size, a value larger than a pointer is stored in a separate
+    /// allocation.
+    /// </summary>
     public static EntryBlock Create(
         NativeHeap heap, ReadOnlySpan<byte> key, int valueLength, long valueCapacity, bool expirySpace)
     {
@@ -259,7 +269,9 @@ internal readonly unsafe struct EntryBlock
         *(uint*)(_block + 4) = (*(uint*)(_block + 4) & ~ClockMask) | other.AccessClock;
     }
 
-    /// <summary>Frees the entry's memory block and its value's bytes. For a large collection, the separate blocks that hold its elements are not freed.</summary>
+    /// <summary>
+    /// Frees the entry's memory block and its value's bytes. For a large collection, the separate blocks that hold its elements are not freed.
+    /// </summary>
     public void FreeBlocks(NativeHeap heap)
     {
         if (IsOutlined)

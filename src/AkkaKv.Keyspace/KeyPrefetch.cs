@@ -21,7 +21,9 @@ public sealed class KeyPrefetch
     /// <summary>Whether the database has enough keys for prefetching to pay off.</summary>
     public static bool IsWorthwhile(Database database) => database.Count >= KeysWorthLoading;
 
-    /// <summary>Prefetches a key's hash table bucket into the CPU cache. Returns false and does nothing if the batch already has <see cref="KeysMax"/> keys.</summary>
+    /// <summary>
+    /// Prefetches a key's hash table bucket into the CPU cache. Returns false and does nothing if the batch already has <see cref="KeysMax"/> keys.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryAdd(Database database, ReadOnlySpan<byte> key)
     {

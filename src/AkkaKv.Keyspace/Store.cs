@@ -254,7 +254,10 @@ public sealed class Store : IDisposable
     /// Begins a point-in-time snapshot of all databases, in a time that does not depend on their size. Returns null if <see cref="StoreSnapshot.CountMax"/>
     /// snapshots are already running.
     /// </summary>
-    /// <param name="inParts">Whether the snapshot visits hashes, sets and sorted sets with more than a few hundred elements incrementally. If so, neither visiting nor changing such a value causes a long pause.</param>
+    /// <param name="inParts">
+    /// Whether the snapshot visits hashes, sets and sorted sets with more than a few hundred elements incrementally. If so, neither visiting nor changing such
+    /// a value causes a long pause.
+    /// </param>
     public StoreSnapshot? TryBeginSnapshot(bool inParts = false)
     {
         foreach (var database in _databases)

@@ -12,10 +12,15 @@ public sealed record ConnectRequest(string Host, int Port, TlsContext? Tls = nul
     /// <summary>The address to connect from, if this machine has it; null: the system chooses.</summary>
     public IPAddress? Source { get; init; }
 
-    /// <summary>The timeout for the DNS lookup and the connect together, applied again to the TLS handshake. If null, the timeouts of <see cref="TcpConnector"/> apply.</summary>
+    /// <summary>
+    /// The timeout for the DNS lookup and the connect together, applied again to the TLS handshake. If null, the timeouts of <see cref="TcpConnector"/> apply.
+    /// </summary>
     public TimeSpan? Timeout { get; init; }
 
-    /// <summary>Requests that this outgoing socket be served by the same I/O threads as incoming connections. That is faster, but blocks a thread while connecting. It applies only to an IP address, without TLS or other options.</summary>
+    /// <summary>
+    /// Requests that this outgoing socket be served by the same I/O threads as incoming connections. That is faster, but blocks a thread while connecting. It
+    /// applies only to an IP address, without TLS or other options.
+    /// </summary>
     public bool SharesAcceptedThreads { get; init; }
 
     /// <summary>

@@ -32,7 +32,10 @@ internal struct ConnectionBufferUsage(TrafficCounters counters)
         _reported = held;
     }
 
-    /// <summary>Updates the node's buffer memory counters like <see cref="Report"/>, but only if this connection already has memory counted. Memory that is not counted yet may be freed before it needs counting.</summary>
+    /// <summary>
+    /// Updates the node's buffer memory counters like <see cref="Report"/>, but only if this connection already has memory counted. Memory that is not counted
+    /// yet may be freed before it needs counting.
+    /// </summary>
     public void ReportIfCounted()
     {
         if (_reported > 0)

@@ -2,7 +2,10 @@ using AkkaKv.Network.Tls;
 
 namespace AkkaKv.Network;
 
-/// <summary>Provides a machine's network operations, and is thread-safe. Callbacks run on the network's own threads, never inside the call that started the operation, and must be quick.</summary>
+/// <summary>
+/// Provides a machine's network operations, and is thread-safe. Callbacks run on the network's own threads, never inside the call that started the operation,
+/// and must be quick.
+/// </summary>
 public interface INetwork
 {
     /// <summary>

@@ -65,7 +65,10 @@ internal sealed class StaleAddressCache(HostLookups lookups, TimeSpan patience)
         }
     }
 
-    /// <summary>Records that connecting to a host failed. A refused connection shows that the host still exists; after any other failure its cached address may soon belong to another machine.</summary>
+    /// <summary>
+    /// Records that connecting to a host failed. A refused connection shows that the host still exists; after any other failure its cached address may soon
+    /// belong to another machine.
+    /// </summary>
     public void OnConnectFailed(string host, SocketError error)
     {
         lookups.Forget(host);

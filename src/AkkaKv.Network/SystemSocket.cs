@@ -92,7 +92,10 @@ public sealed class SystemSocket : ConnectedSocket
     /// <summary>An outgoing connection as a stream, for callers that use no <see cref="TcpConnection"/>. This object still owns the socket.</summary>
     public Stream OpenStream() => _clientTls?.Stream ?? (Stream)new NetworkStream(_socket, ownsSocket: false);
 
-    /// <summary>Registers a callback that closes the socket on cancellation; dispose the result to unregister it. With TLS, closing the socket is the only way to interrupt a read.</summary>
+    /// <summary>
+    /// Registers a callback that closes the socket on cancellation; dispose the result to unregister it. With TLS, closing the socket is the only way to
+    /// interrupt a read.
+    /// </summary>
     public CancellationTokenRegistration CloseOn(CancellationToken cancel) => cancel.UnsafeRegister(static socket => ((SystemSocket)socket!).Dispose(), this);
 
     /// <inheritdoc/>

@@ -22,13 +22,19 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>After this many consecutive receives that complete at once, the connection yields its thread to other sockets.</summary>
     private const int ReceivesBeforeYield = 16;
 
-    /// <summary>A connection yields its thread after a number of consecutive receives, and this many input bytes count as one extra receive. The reason is that executing a long pipeline takes more time than receiving it.</summary>
+    /// <summary>
+    /// A connection yields its thread after a number of consecutive receives, and this many input bytes count as one extra receive. The reason is that
+    /// executing a long pipeline takes more time than receiving it.
+    /// </summary>
     private const int BytesPerReceive = 16 * 1024;
 
     /// <summary>The largest initial buffer for a connection that has needed more than the standard size before.</summary>
     private const int RoomWantedMax = 256 * 1024;
 
-    /// <summary>The maximum bytes of one receive directly into memory that a subclass supplies. Such a receive uses up a quarter of the consecutive receives allowed before the connection yields its thread.</summary>
+    /// <summary>
+    /// The maximum bytes of one receive directly into memory that a subclass supplies. Such a receive uses up a quarter of the consecutive receives allowed
+    /// before the connection yields its thread.
+    /// </summary>
     private const int ElsewhereAtOnceMax = 256 * 1024;
 
     private readonly ConnectedSocket _socket;
@@ -111,7 +117,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>The index in the receive buffer at which the received bytes end.</summary>
     protected int InputEnd { get; private set; }
 
-    /// <summary>Set by the subclass when it has left complete requests in the receive buffer, so that <see cref="OnInput"/> is called for them before more is received.</summary>
+    /// <summary>
+    /// Set by the subclass when it has left complete requests in the receive buffer, so that <see cref="OnInput"/> is called for them before more is received.
+    /// </summary>
     protected bool HasInputLeft { get; set; }
 
     /// <inheritdoc cref="SocketIo.HasPeerEnded"/>
@@ -129,7 +137,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>The connection is closed, by either side; called once.</summary>
     protected abstract void OnClosed();
 
-    /// <summary>Called when the peer ends its stream while the connection is not receiving; see <see cref="HasPeerEnded"/>. Called at most once, on the socket's thread.</summary>
+    /// <summary>
+    /// Called when the peer ends its stream while the connection is not receiving; see <see cref="HasPeerEnded"/>. Called at most once, on the socket's thread.
+    /// </summary>
     protected virtual void OnPeerEnded()
     {
     }
@@ -139,7 +149,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     {
     }
 
-    /// <summary>Ensures on every operating system that <see cref="OnPeerEnded"/> is called even while receiving is paused. Call it before a long pause.</summary>
+    /// <summary>
+    /// Ensures on every operating system that <see cref="OnPeerEnded"/> is called even while receiving is paused. Call it before a long pause.
+    /// </summary>
     protected void WatchPeer() => _io.WatchPeer();
 
     /// <summary>Starts receiving on the connection. Called once.</summary>
@@ -220,7 +232,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         return true;
     }
 
-    /// <summary>The output queued by an <see cref="Enqueue"/> call that returned true. That caller may still modify the output until it calls <see cref="SendLoop"/>.</summary>
+    /// <summary>
+    /// The output queued by an <see cref="Enqueue"/> call that returned true. That caller may still modify the output until it calls <see cref="SendLoop"/>.
+    /// </summary>
     protected OutputBuffer Enqueued => _sending;
 
     /// <summary>Switches the traffic counters to which this connection's buffer memory is reported.</summary>
@@ -301,7 +315,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         _elsewhere = memory[_elsewhereBytes..];
     }
 
-    /// <summary>Stops counting the bytes received into the subclass's own memory as this connection's buffer memory. Call it only while no receive is running.</summary>
+    /// <summary>
+    /// Stops counting the bytes received into the subclass's own memory as this connection's buffer memory. Call it only while no receive is running.
+    /// </summary>
     protected void ForgetElsewhere()
     {
         _elsewhereBytes = 0;

@@ -17,6 +17,8 @@ public interface IDiskFile : IDisposable
     void SetLength(long length);
 
     /// <summary>Fsyncs the file, so that the written bytes survive a power loss.</summary>
-    /// <exception cref="IOException">The fsync failed, so the written bytes may not be on the disk. A later fsync that succeeds does not prove that they are.</exception>
+    /// <exception cref="IOException">
+    /// The fsync failed, so the written bytes may not be on the disk. A later fsync that succeeds does not prove that they are.
+    /// </exception>
     void Sync();
 }

@@ -3,7 +3,10 @@ using System.Text;
 
 namespace AkkaKv.Platform;
 
-/// <summary>Shows that a process is alive by a beacon, a name that the kernel holds until the process ends. On Linux it is a datagram socket with an abstract Unix address, visible within one network namespace; other systems have no beacons.</summary>
+/// <summary>
+/// Shows that a process is alive by a beacon, a name that the kernel holds until the process ends. On Linux it is a datagram socket with an abstract Unix
+/// address, visible within one network namespace; other systems have no beacons.
+/// </summary>
 /// <remarks>
 /// A beacon's socket address is no file, so it cannot be deleted, and firewalls do not see it. A process id would not do: it is reused, and means another
 /// process in each container. The descriptor is never closed, and has no handle that a finalizer could close.

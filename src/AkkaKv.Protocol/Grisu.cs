@@ -36,7 +36,8 @@ internal static class Grisu
         int biased = (int)(bits >> FractionBits);
         ulong significand = (bits & (HiddenBit - 1)) | (biased == 0 ? 0 : HiddenBit);
 
-        // Any number between the midpoints to the two neighbouring doubles parses back to this double. If it is a power of two, its lower neighbour is half as far away as its upper one.
+        // Any number between the midpoints to the two neighbouring doubles parses back to this double. If it is a power of two, its lower neighbour is half as
+        // far away as its upper one.
         int shift = BitOperations.LeadingZeroCount(significand);
         int binaryExponent = Math.Max(biased, 1) - ExponentBias - shift;
         ulong exact = significand << shift;
@@ -53,7 +54,10 @@ internal static class Grisu
         return Shorten(upper, upper - lower, upper - Multiply(exact, power), ScaledBits(binaryExponent, index), ref exponent);
     }
 
-    /// <summary>Generates decimal digits from the upper bound of the double's rounding interval until the remainder is within that interval. All values are fixed-point numbers with <paramref name="bits"/> fractional bits.</summary>
+    /// <summary>
+    /// Generates decimal digits from the upper bound of the double's rounding interval until the remainder is within that interval. All values are fixed-point
+    /// numbers with <paramref name="bits"/> fractional bits.
+    /// </summary>
     private static ulong Shorten(ulong upper, ulong width, ulong toExact, int bits, ref int exponent)
     {
         ulong one = 1UL << bits;

@@ -265,7 +265,9 @@ public sealed class OutputBuffer : IBufferWriter<byte>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal OutputSegment? TailWith(int room) => _tail is { } tail && tail.Free >= room ? tail : null;
 
-    /// <summary>Commits bytes written to the segment that <see cref="TailWith"/> returned. Unlike <see cref="Advance(int)"/>, it does not validate the count.</summary>
+    /// <summary>
+    /// Commits bytes written to the segment that <see cref="TailWith"/> returned. Unlike <see cref="Advance(int)"/>, it does not validate the count.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void Advance(OutputSegment tail, int count)
     {

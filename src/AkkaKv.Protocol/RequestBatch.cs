@@ -82,7 +82,10 @@ public sealed class RequestBatch
         _rangeCount += ranges.Length;
     }
 
-    /// <summary>Adds <paramref name="count"/> argument ranges (offset and length) to the batch for the caller to fill. Returns an empty span, and adds nothing, if there is no room for them yet.</summary>
+    /// <summary>
+    /// Adds <paramref name="count"/> argument ranges (offset and length) to the batch for the caller to fill. Returns an empty span, and adds nothing, if there
+    /// is no room for them yet.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal Span<ArgumentRange> TryAddRanges(int count)
     {
@@ -95,7 +98,10 @@ public sealed class RequestBatch
         return _ranges.AsSpan(_rangeCount - count, count);
     }
 
-    /// <summary>Returns the argument ranges (offset and length) added since <paramref name="firstRange"/>. The parser takes them back when their request turns out to be incomplete.</summary>
+    /// <summary>
+    /// Returns the argument ranges (offset and length) added since <paramref name="firstRange"/>. The parser takes them back when their request turns out to be
+    /// incomplete.
+    /// </summary>
     internal ReadOnlySpan<ArgumentRange> RangesFrom(int firstRange) => _ranges.AsSpan(firstRange, _rangeCount - firstRange);
 
     internal void DropRangesFrom(int firstRange) => _rangeCount = firstRange;

@@ -218,7 +218,8 @@ public sealed class RequestParser
                 return Suspend(batch, firstRange, itemStart - start, position - itemStart + length + 2);
             }
 
-            // A request that arrives in several pieces collects its arguments outside the batch of parsed requests until it is complete, so that resuming the parse copies nothing.
+            // A request that arrives in several pieces collects its arguments outside the batch of parsed requests until it is complete, so that resuming the
+            // parse copies nothing.
             if (_inRequest)
             {
                 AddPending(position - start, (int)length);

@@ -8,7 +8,9 @@ namespace AkkaKv.Replication;
 ///   asked ──► waiting ──Begin──► taking (ready ◄──► busy with a piece) ──last piece──► gone from here
 /// </code>
 /// </summary>
-/// <remarks>The caller identifies each replica in the full resynchronisation queue by a number that it chooses. The `now` arguments are monotonic milliseconds.</remarks>
+/// <remarks>
+/// The caller identifies each replica in the full resynchronisation queue by a number that it chooses. The `now` arguments are monotonic milliseconds.
+/// </remarks>
 public sealed class FullSyncQueue(FullSyncSettings settings)
 {
     private const long RetryMs = 500;

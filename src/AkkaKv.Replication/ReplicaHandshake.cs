@@ -63,7 +63,10 @@ public sealed class ReplicaHandshake
     /// <summary>Whether the replica could receive its snapshot on a second connection ("capa rdb-channel-repl"), which only Redis 8 and later offer.</summary>
     public bool OffersRdbChannel { get; private set; }
 
-    /// <summary>The major version that the replica sent with REPLCONF version; 0 if it sent none. Valkey sends it since 8.0, and AkkaKv replicas send it for the sake of Valkey masters.</summary>
+    /// <summary>
+    /// The major version that the replica sent with REPLCONF version; 0 if it sent none. Valkey sends it since 8.0, and AkkaKv replicas send it for the sake of
+    /// Valkey masters.
+    /// </summary>
     public int ValkeyMajorVersion { get; private set; }
 
     /// <summary>Whether the sender hands over its master role only if this node has its whole stream ("capa lossless-failover", AkkaKv's own).</summary>

@@ -66,14 +66,19 @@ public sealed class ReplicationBuffer
     /// <summary>Memory taken by blocks in use and blocks kept for reuse, in bytes.</summary>
     public long MemoryUsage => (_blockCount + _freeCount) * (long)BlockSize;
 
-    /// <summary>Drops the replication backlog, which invalidates every reader's cursor, and continues with an empty backlog after <paramref name="endOffset"/>.</summary>
+    /// <summary>
+    /// Drops the replication backlog, which invalidates every reader's cursor, and continues with an empty backlog after <paramref name="endOffset"/>.
+    /// </summary>
     public void Start(long endOffset)
     {
         Stop(endOffset);
         _tail = _head = TakeBlock();
     }
 
-    /// <summary>Drops the replication backlog, which invalidates every reader's cursor, and keeps no backlog from now on. The replication offset becomes <paramref name="endOffset"/>.</summary>
+    /// <summary>
+    /// Drops the replication backlog, which invalidates every reader's cursor, and keeps no backlog from now on. The replication offset becomes
+    /// <paramref name="endOffset"/>.
+    /// </summary>
     public void Stop(long endOffset)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(endOffset);

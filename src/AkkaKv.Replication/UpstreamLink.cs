@@ -269,7 +269,10 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
     }
 
-    /// <summary>A failover target that has taken over answers PSYNC like any master. If that answer was lost, it refuses the repeated request because it is a master now. If this node then became a master again, as Redis does, there would be two masters.</summary>
+    /// <summary>
+    /// A failover target that has taken over answers PSYNC like any master. If that answer was lost, it refuses the repeated request because it is a master
+    /// now. If this node then became a master again, as Redis does, there would be two masters.
+    /// </summary>
     private void AnswerFailover(string line, List<UpstreamEffect> outbox)
     {
         var accepted = line.StartsWith("+FULLRESYNC", StringComparison.Ordinal) || line.StartsWith("+CONTINUE", StringComparison.Ordinal)

@@ -82,7 +82,10 @@ internal static class RouterErrors
         return false;
     }
 
-    /// <summary>Whether a master's error says that it did not understand or accept the command. Use this only for commands that the router does not know, because a script could return the same error after it has written.</summary>
+    /// <summary>
+    /// Whether a master's error says that it did not understand or accept the command. Use this only for commands that the router does not know, because a
+    /// script could return the same error after it has written.
+    /// </summary>
     public static bool SaysNotUnderstood(ReadOnlySpan<byte> error) =>
         error.StartsWith("-ERR unknown "u8) || error.StartsWith("-ERR wrong number of arguments "u8) || error.StartsWith("-ERR Can't execute '"u8);
 

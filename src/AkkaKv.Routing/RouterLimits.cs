@@ -20,6 +20,8 @@ public sealed record RouterLimits
     /// <summary>How long a replaced master may take to answer the requests in flight.</summary>
     public long DrainTimeoutMs { get; init; } = 250;
 
-    /// <summary>How long a master that has announced a planned handover may take to answer the requests in flight, and how long new requests wait for its successor.</summary>
+    /// <summary>
+    /// How long a master that has announced a planned handover may take to answer the requests in flight, and how long new requests wait for its successor.
+    /// </summary>
     public long HandoverTimeoutMs { get; init; } = 1_500;
 }

@@ -13,7 +13,10 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
     private long _heldBytes;
     private int _resubscribing;
 
-    /// <summary>Supplies the status with which <see cref="StatusInfoResponder"/> answers status requests. If null, those requests are forwarded to a master like any other INFO.</summary>
+    /// <summary>
+    /// Supplies the status with which <see cref="StatusInfoResponder"/> answers status requests. If null, those requests are forwarded to a master like any
+    /// other INFO.
+    /// </summary>
     public IStatusSource? Status { get; init; }
 
     internal RouterLimits Limits => limits;

@@ -423,7 +423,8 @@ public sealed class MasterMonitor
             WatchedReplica when isFailingOver => timings.UrgentInfoPeriodMs,
             WatchedReplica { CameBack: true } => timings.UrgentInfoPeriodMs,
             WatchedReplica { MasterLinkUp: false } => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
-            // Poll INFO often to discover the replicas of a master that does not push its status. The replicas of a master that does push it announce themselves.
+            // Poll INFO often to discover the replicas of a master that does not push its status. The replicas of a master that does push it announce
+            // themselves.
             WatchedMaster { PushesStatus: false } when State.Replicas.Count == 0 => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
             // Only INFO shows whether a master that is silent on the cluster port still has its lease.
             WatchedMaster { PushesStatus: false, Quorum: not null } => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),

@@ -15,7 +15,10 @@ internal static class ThreadPoolWarmUp
     /// <summary>The number of idle threads that the project file tells the runtime to keep alive.</summary>
     private const int CountMax = 32;
 
-    /// <summary>Sets an environment variable that keeps a child node's background JIT thread from exiting after 4 s without work. The runtime reads that setting only from the environment.</summary>
+    /// <summary>
+    /// Sets an environment variable that keeps a child node's background JIT thread from exiting after 4 s without work. The runtime reads that setting only
+    /// from the environment.
+    /// </summary>
     public static void KeepCompiler(IDictionary<string, string?> environment) => environment.TryAdd("DOTNET_TC_BackgroundWorkerTimeoutMs", "FFFFFFFF");
 
     /// <summary>Makes the thread pool start its threads, in the background.</summary>

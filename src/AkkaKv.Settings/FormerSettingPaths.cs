@@ -11,7 +11,10 @@ public static class FormerSettingPaths
     /// <summary>Today's path of a setting.</summary>
     public static string Resolve(string path) => Moved.GetValueOrDefault(path, path);
 
-    /// <summary>Moves a setting saved by CONFIG REWRITE from its former path to its current one. The current path defaults to an empty text in reference.conf, so a fingerprint of "no value" is converted too.</summary>
+    /// <summary>
+    /// Moves a setting saved by CONFIG REWRITE from its former path to its current one. The current path defaults to an empty text in reference.conf, so a
+    /// fingerprint of "no value" is converted too.
+    /// </summary>
     internal static RewrittenSetting Resolve(RewrittenSetting setting) => Moved.TryGetValue(setting.Path, out var path)
         ? new RewrittenSetting(
             path, setting.Text, setting.InsteadOf == RewrittenSettings.FingerprintOf(null) ? RewrittenSettings.FingerprintOf("") : setting.InsteadOf)

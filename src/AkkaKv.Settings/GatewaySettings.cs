@@ -5,7 +5,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;
 
-/// <summary>The settings of a data node's RESP port and Unix socket (<c>akkakv.gateway</c>): the addresses, and the values that no single entry of the <see cref="Setting"/> table describes.</summary>
+/// <summary>
+/// The settings of a data node's RESP port and Unix socket (<c>akkakv.gateway</c>): the addresses, and the values that no single entry of the
+/// <see cref="Setting"/> table describes.
+/// </summary>
 public sealed record GatewaySettings
 {
     /// <summary>Addresses to listen on, as <see cref="ListenAddress.ParseAll"/> reads them.</summary>

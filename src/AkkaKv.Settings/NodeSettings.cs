@@ -42,7 +42,9 @@ public sealed record NodeSettings
     /// <summary>The settings of a data node's RESP port.</summary>
     public required GatewaySettings Gateway { get; init; }
 
-    /// <summary>The configured values of all entries of the <see cref="Setting"/> table that have a configuration path. CONFIG SET does not change them.</summary>
+    /// <summary>
+    /// The configured values of all entries of the <see cref="Setting"/> table that have a configuration path. CONFIG SET does not change them.
+    /// </summary>
     public required SettingValues Values { get; init; }
 
     /// <summary>The replication settings of a data node.</summary>
@@ -135,7 +137,10 @@ public sealed record NodeSettings
     /// <summary>Whether the voting sentinels are discovered rather than configured: every sentinel that watches the same master votes, as in Redis.</summary>
     public bool FindsVoters => Sentinel.Voters is ["*"];
 
-    /// <summary>Returns a copy of these settings with the shard that automatic sharding (<see cref="AutoShards"/>) has assigned. Null makes the node a spare, which has no shard.</summary>
+    /// <summary>
+    /// Returns a copy of these settings with the shard that automatic sharding (<see cref="AutoShards"/>) has assigned. Null makes the node a spare, which has
+    /// no shard.
+    /// </summary>
     public NodeSettings WithShard(DeclaredShard? place)
     {
         if (place is not null)
@@ -149,7 +154,9 @@ public sealed record NodeSettings
     /// <summary>Returns a copy of the node settings for a data node that waits to be added to a cluster.</summary>
     public NodeSettings Awaiting(PendingClusterMembership cluster) => WithoutData() with { AwaitedCluster = cluster };
 
-    /// <summary>Returns a copy of the node settings for a node without a shard, which has no data to persist and gets no write lease from the sentinels.</summary>
+    /// <summary>
+    /// Returns a copy of the node settings for a node without a shard, which has no data to persist and gets no write lease from the sentinels.
+    /// </summary>
     private NodeSettings WithoutData() => this with
     {
         Replication = Replication with { MasterName = "", RoleWait = TimeSpan.Zero, Fencing = false },

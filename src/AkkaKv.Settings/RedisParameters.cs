@@ -2,7 +2,10 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Settings;
 
-/// <summary>Maps Redis's CONFIG parameters to HOCON settings, for CONFIG REWRITE and for translating a redis.conf. A parameter without a setting path of its own is stored under <c>akkakv.parameters</c>.</summary>
+/// <summary>
+/// Maps Redis's CONFIG parameters to HOCON settings, for CONFIG REWRITE and for translating a redis.conf. A parameter without a setting path of its own is
+/// stored under <c>akkakv.parameters</c>.
+/// </summary>
 public static class RedisParameters
 {
     /// <summary>The section of the parameters that have no setting of their own.</summary>

@@ -5,7 +5,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 
-/// <summary>A data node's replication role: the part of <c>akkakv.replication</c> that depends on its shard. The other replication settings are in the <see cref="Setting"/> table.</summary>
+/// <summary>
+/// A data node's replication role: the part of <c>akkakv.replication</c> that depends on its shard. The other replication settings are in the
+/// <see cref="Setting"/> table.
+/// </summary>
 public sealed record ReplicationSettings
 {
     /// <summary>The master to replicate at start; null: start as a master.</summary>
@@ -26,7 +29,10 @@ public sealed record ReplicationSettings
     /// <summary>The quorum that replies wait for.</summary>
     public QuorumSettings Quorum { get; init; } = QuorumSettings.None;
 
-    /// <summary>Returns a copy of the replication settings for a node of a shard. By default the node replicates the shard's first node, and a quorum of "*" becomes all of the shard's nodes.</summary>
+    /// <summary>
+    /// Returns a copy of the replication settings for a node of a shard. By default the node replicates the shard's first node, and a quorum of "*" becomes all
+    /// of the shard's nodes.
+    /// </summary>
     internal ReplicationSettings ForShard(DeclaredShard shard, HostPort self) => this with
     {
         MasterName = shard.Name,

@@ -41,7 +41,9 @@ public sealed record SentinelSettings
     /// <summary>The passwords of users that have a <c>password-file</c>, by name. They are not in <see cref="UserLines"/>.</summary>
     public required IReadOnlyDictionary<string, RotatingSecret> UserPasswords { get; init; }
 
-    /// <summary>The user with which this sentinel logs in to Redis Sentinels that vote with it. If no password is set for that login, <see cref="Password"/> is tried.</summary>
+    /// <summary>
+    /// The user with which this sentinel logs in to Redis Sentinels that vote with it. If no password is set for that login, <see cref="Password"/> is tried.
+    /// </summary>
     public required string PeerUser { get; init; }
 
     /// <summary>The password with which this sentinel logs in to Redis Sentinels as <see cref="PeerUser"/>.</summary>
@@ -71,7 +73,9 @@ public sealed record SentinelSettings
     /// </summary>
     public required IReadOnlyList<string> Voters { get; init; }
 
-    /// <summary>The id that this sentinel takes at its very first start, unless ids are derived from the sentinels' names. If empty, a random id is used.</summary>
+    /// <summary>
+    /// The id that this sentinel takes at its very first start, unless ids are derived from the sentinels' names. If empty, a random id is used.
+    /// </summary>
     public string Id { get; init; } = "";
 
     /// <summary>The newest epoch that is known at the very first start.</summary>
@@ -118,7 +122,10 @@ public sealed record SentinelSettings
         };
     }
 
-    /// <summary>Returns a copy of the sentinel settings that also watches the shards' masters. A master that is also declared explicitly is watched once, with its declared settings and under the shard's name.</summary>
+    /// <summary>
+    /// Returns a copy of the sentinel settings that also watches the shards' masters. A master that is also declared explicitly is watched once, with its
+    /// declared settings and under the shard's name.
+    /// </summary>
     internal SentinelSettings Watching(IReadOnlyList<DeclaredShard> shards) => this with
     {
         Masters =

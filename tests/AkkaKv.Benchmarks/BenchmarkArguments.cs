@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>The command-line options that follow a benchmark's name: <c>--name value</c> and <c>--flag</c>, in any order. <see cref="End"/> rejects those that were not read.</summary>
+/// <summary>
+/// The command-line options that follow a benchmark's name: <c>--name value</c> and <c>--flag</c>, in any order. <see cref="End"/> rejects those that were not
+/// read.
+/// </summary>
 internal sealed class BenchmarkArguments(ReadOnlySpan<string> arguments, string usage)
 {
     private readonly List<string> _left = [.. arguments];

@@ -5,7 +5,10 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Actors.Cluster;
 
-/// <summary>Provides the cluster membership from Akka.Cluster. In an actor system without a cluster, only the <c>At</c> method, which addresses an actor on a node, works.</summary>
+/// <summary>
+/// Provides the cluster membership from Akka.Cluster. In an actor system without a cluster, only the <c>At</c> method, which addresses an actor on a node,
+/// works.
+/// </summary>
 internal sealed class AkkaMembership(ExtendedActorSystem system) : IMembership
 {
     /// <inheritdoc/>

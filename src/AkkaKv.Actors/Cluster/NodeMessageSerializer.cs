@@ -9,7 +9,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Cluster;
 
-/// <summary>Serialises each <see cref="NodeMessage"/> in binary: fields in declaration order, integers little-endian, strings as UTF-8 with a 7-bit encoded length. Akka's manifest string selects one of a fixed set of layouts, and is never resolved as a type name.</summary>
+/// <summary>
+/// Serialises each <see cref="NodeMessage"/> in binary: fields in declaration order, integers little-endian, strings as UTF-8 with a 7-bit encoded length.
+/// Akka's manifest string selects one of a fixed set of layouts, and is never resolved as a type name.
+/// </summary>
 public sealed class NodeMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     private const string AnnouncementManifest = "node-announcement/1";

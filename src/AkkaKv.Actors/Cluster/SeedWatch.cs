@@ -19,7 +19,10 @@ namespace AkkaKv.Actors.Cluster;
 /// </remarks>
 internal sealed class SeedWatch : HandlerActor, IWithTimers
 {
-    /// <summary>How many answers this node accepts from a node of a second, split-off cluster before it logs an error. The answering node should have joined this cluster by then.</summary>
+    /// <summary>
+    /// How many answers this node accepts from a node of a second, split-off cluster before it logs an error. The answering node should have joined this
+    /// cluster by then.
+    /// </summary>
     private const int AnswersBeforeError = 20;
 
     /// <summary>The number of membership query rounds without an answer after which a node's earlier answers are forgotten.</summary>
@@ -210,7 +213,10 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         _cluster.Down(node);
     }
 
-    /// <summary>A node of an earlier version refuses connections from a removed member for days, and so never answers it. Later versions refuse them only until Akka next prunes its list of refused nodes, within a second or two.</summary>
+    /// <summary>
+    /// A node of an earlier version refuses connections from a removed member for days, and so never answers it. Later versions refuse them only until Akka
+    /// next prunes its list of refused nodes, within a second or two.
+    /// </summary>
     private void OnQuarantined(ThisActorSystemQuarantinedEvent quarantined)
     {
         var node = quarantined.RemoteAddress;

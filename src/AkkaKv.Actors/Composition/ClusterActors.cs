@@ -17,7 +17,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>The actors that talk to other nodes. They run in their own actor system, which <see cref="RejoinLoop"/> replaces whenever it terminates; a sentinel then restarts from its state file.</summary>
+/// <summary>
+/// The actors that talk to other nodes. They run in their own actor system, which <see cref="RejoinLoop"/> replaces whenever it terminates; a sentinel then
+/// restarts from its state file.
+/// </summary>
 internal sealed class ClusterActors : IClusterActorSystem
 {
     private readonly NodeContext _context;

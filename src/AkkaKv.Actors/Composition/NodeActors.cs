@@ -30,7 +30,9 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     private IActorRef _sentinel = ActorRefs.Nobody;
     private WriteFence? _fence;
 
-    /// <summary>The address at which the node listens for clients. A node with several roles reports the address of its first role. Null until the node listens.</summary>
+    /// <summary>
+    /// The address at which the node listens for clients. A node with several roles reports the address of its first role. Null until the node listens.
+    /// </summary>
     public IPEndPoint? EndPoint { get; private set; }
 
     /// <summary>Whether all actors have been started. From then on any thread may read the references to them.</summary>

@@ -10,7 +10,9 @@ namespace AkkaKv.Actors.Composition;
 /// <summary>Turns a failure to open a port into an error that names the port's setting.</summary>
 internal static class PortErrors
 {
-    /// <summary>Turns an actor's failure to open its port into a <see cref="NodeStartException"/>. An exception that indicates a bug is returned unchanged.</summary>
+    /// <summary>
+    /// Turns an actor's failure to open its port into a <see cref="NodeStartException"/>. An exception that indicates a bug is returned unchanged.
+    /// </summary>
     /// <param name="error">The exception from the attempt to open the port.</param>
     /// <param name="section">The configuration path of the listening actor's settings.</param>
     public static Exception NameSetting(Exception error, string section)

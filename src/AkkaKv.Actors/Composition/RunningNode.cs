@@ -31,7 +31,10 @@ public sealed class RunningNode : INodeControl
     /// <summary>The node's life-cycle state.</summary>
     public NodeState State => _life.State;
 
-    /// <summary>The address at which the node listens for clients, with the actual port if the operating system chose it. A node with several roles reports the address of its first role. Null until the node listens.</summary>
+    /// <summary>
+    /// The address at which the node listens for clients, with the actual port if the operating system chose it. A node with several roles reports the address
+    /// of its first role. Null until the node listens.
+    /// </summary>
     public IPEndPoint? EndPoint => Actors.EndPoint;
 
     /// <summary>The node's actors.</summary>

@@ -17,7 +17,10 @@ internal sealed class SentinelDispatcher : MessageDispatcher
     private readonly Lock _gate = new();
     private volatile bool _mayWait = true;
 
-    /// <summary>Creates a dispatcher that chooses the thread again for each message. It sets a throughput deadline, because Akka otherwise runs one message more than the throughput setting allows.</summary>
+    /// <summary>
+    /// Creates a dispatcher that chooses the thread again for each message. It sets a throughput deadline, because Akka otherwise runs one message more than
+    /// the throughput setting allows.
+    /// </summary>
     public SentinelDispatcher(MessageDispatcherConfigurator configurator) : base(configurator) => (Throughput, ThroughputDeadlineTime) = (1, 1);
 
     /// <inheritdoc/>

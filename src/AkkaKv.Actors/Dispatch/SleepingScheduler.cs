@@ -16,7 +16,10 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
 {
     private static readonly long Beat = TimeSpan.FromMilliseconds(50).Ticks;
 
-    /// <summary>The delay that the scheduler adds to its wake-ups at multiples of 50 ms, so that all aligned timers fire in one wake-up. Timers count whole milliseconds, so they can fall due this much after the multiple.</summary>
+    /// <summary>
+    /// The delay that the scheduler adds to its wake-ups at multiples of 50 ms, so that all aligned timers fire in one wake-up. Timers count whole
+    /// milliseconds, so they can fall due this much after the multiple.
+    /// </summary>
     private static readonly long Lag = TimeSpan.FromMilliseconds(1.25).Ticks;
 
     /// <summary>The interval at which a periodic timer still fires while <see cref="IsIdle"/> says that it has no work.</summary>

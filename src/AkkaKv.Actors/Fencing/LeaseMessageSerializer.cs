@@ -6,7 +6,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.Fencing;
 
-/// <summary>Serialises each <see cref="LeaseMessage"/> in binary: fields in declaration order, integers little-endian, strings as UTF-8 with a 7-bit encoded length. Akka's manifest string selects one of a fixed set of layouts, and is never resolved as a type name.</summary>
+/// <summary>
+/// Serialises each <see cref="LeaseMessage"/> in binary: fields in declaration order, integers little-endian, strings as UTF-8 with a 7-bit encoded length.
+/// Akka's manifest string selects one of a fixed set of layouts, and is never resolved as a type name.
+/// </summary>
 public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     private const string RequestManifest = "lease-request/1";
@@ -14,7 +17,8 @@ public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : Seriali
     private const string HandoverManifest = "handover-request/1";
     private const string GrantManifest = "lease-grant/1";
 
-    // The Akka manifest (message type tag) of lease requests from shards that use a write quorum. Other shards keep the old manifest, so that nodes of earlier versions can still read their messages.
+    // The Akka manifest (message type tag) of lease requests from shards that use a write quorum. Other shards keep the old manifest, so that nodes of earlier
+    // versions can still read their messages.
     private const string QuorumRequestManifest = "lease-request/2";
     private const string QuorumGrantManifest = "lease-grant/2";
     private const string ShardGrantManifest = "lease-grant/3";

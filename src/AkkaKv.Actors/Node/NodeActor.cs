@@ -258,7 +258,10 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         }
     }
 
-    /// <summary>Pub/sub messages published at this node's own master already arrive by replication. This node announces itself again, so that its master stops sending a second copy over the cluster connection.</summary>
+    /// <summary>
+    /// Pub/sub messages published at this node's own master already arrive by replication. This node announces itself again, so that its master stops sending a
+    /// second copy over the cluster connection.
+    /// </summary>
     private void OnPublished(MessagePublished message)
     {
         if (IsFromThisNode)

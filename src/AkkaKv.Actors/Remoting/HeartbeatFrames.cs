@@ -6,7 +6,10 @@ using Akka.Serialization;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>Encodes and delivers one connection's heartbeat frames, which bypass Akka.Remote. A frame is a zero byte (no Akka.Remote frame begins with one), the line <c>receiver#uid sender#uid serializer manifest</c>, and the serialised message. Sender and receiver must be directly below <c>/user</c>.</summary>
+/// <summary>
+/// Encodes and delivers one connection's heartbeat frames, which bypass Akka.Remote. A frame is a zero byte (no Akka.Remote frame begins with one), the line
+/// <c>receiver#uid sender#uid serializer manifest</c>, and the serialised message. Sender and receiver must be directly below <c>/user</c>.
+/// </summary>
 /// <remarks>A connection sees the same few headers again and again, so each is built or resolved once. Any thread may encode; one at a time delivers.</remarks>
 internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
 {
@@ -16,7 +19,10 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
     private volatile OutboundFrameHeader[] _outbound = [];
     private InboundFrameHeader[] _inbound = [];
 
-    /// <summary>The frame by which a node announces that it accepts heartbeat frames. Earlier versions read it as Akka.Remote's own heartbeat; see <see cref="LinkLiveness.Receipt"/>.</summary>
+    /// <summary>
+    /// The frame by which a node announces that it accepts heartbeat frames. Earlier versions read it as Akka.Remote's own heartbeat; see
+    /// <see cref="LinkLiveness.Receipt"/>.
+    /// </summary>
     public static ReadOnlySpan<byte> Offer => [0x12, 0x02, 0x08, 0x03, 0x78, 0x02];
 
     /// <summary>Whether a frame is a heartbeat frame.</summary>

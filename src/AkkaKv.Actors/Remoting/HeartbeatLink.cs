@@ -6,7 +6,10 @@ namespace AkkaKv.Actors.Remoting;
 /// Sends messages to one other node. Heartbeat messages are written straight to Akka.Remote's connection, because its five actors and three envelopes cost
 /// several times as much as the rest of the delivery. All others go through Akka.Remote, which also opens the connections. Thread-safe.
 /// </summary>
-/// <remarks>Messages keep their order. Once one message has gone through Akka.Remote, later messages take that path too, until the other node answers a probe that proves that all of them were delivered.</remarks>
+/// <remarks>
+/// Messages keep their order. Once one message has gone through Akka.Remote, later messages take that path too, until the other node answers a probe that
+/// proves that all of them were delivered.
+/// </remarks>
 internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
 {
     /// <summary>
@@ -31,7 +34,10 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
     /// <summary>A message target for one specific actor directly below the other node's <c>/user</c>.</summary>
     public ICanTell At(IActorRef actor) => new RemoteActorTarget(this, actor.Path.Name, actor);
 
-    /// <summary>Called when a new connection to the other node has opened; returns the codec for its heartbeat frames. The next message goes through Akka.Remote, to learn whether Akka.Remote has switched to the new connection.</summary>
+    /// <summary>
+    /// Called when a new connection to the other node has opened; returns the codec for its heartbeat frames. The next message goes through Akka.Remote, to
+    /// learn whether Akka.Remote has switched to the new connection.
+    /// </summary>
     public HeartbeatFrames OnOpened()
     {
         Volatile.Write(ref _connection, null);

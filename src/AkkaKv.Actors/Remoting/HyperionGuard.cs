@@ -6,7 +6,10 @@ using Hyperion;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>Validates a message before the Hyperion serializer reads it. Hyperion's own type filter is not enough: Hyperion allocates as much memory as any length field claims (even for a type name), allows unlimited nesting, and caches every type name that it has refused.</summary>
+/// <summary>
+/// Validates a message before the Hyperion serializer reads it. Hyperion's own type filter is not enough: Hyperion allocates as much memory as any length field
+/// claims (even for a type name), allows unlimited nesting, and caches every type name that it has refused.
+/// </summary>
 /// <remarks>
 /// A message passes if it is one value of a listed type, each field and element has exactly its declared type, and each length is covered by the bytes that
 /// follow. Listed types are classes and arrays of them; other fields are strings, ints, longs and bools. Only strings may be null. Names are compared as bytes,
@@ -14,10 +17,15 @@ namespace AkkaKv.Actors.Remoting;
 /// </remarks>
 internal sealed class HyperionGuard : ITypeFilter
 {
-    /// <summary>The tag byte that Hyperion writes before the first value of each type in a message. It is followed by the length of the type's name and the name.</summary>
+    /// <summary>
+    /// The tag byte that Hyperion writes before the first value of each type in a message. It is followed by the length of the type's name and the name.
+    /// </summary>
     private const byte NamedType = 255;
 
-    /// <summary>The tag byte that Hyperion writes before a value whose type has already appeared in the message. It is followed by the type's number; types are numbered in order of first appearance.</summary>
+    /// <summary>
+    /// The tag byte that Hyperion writes before a value whose type has already appeared in the message. It is followed by the type's number; types are numbered
+    /// in order of first appearance.
+    /// </summary>
     private const byte NumberedType = 254;
 
     /// <summary>

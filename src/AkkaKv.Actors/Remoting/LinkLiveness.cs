@@ -25,7 +25,10 @@ internal sealed class LinkLiveness(long now, long patienceMs)
     private long? _writtenAt;
     private long? _owedSince;
 
-    /// <summary>The receipt frame, which acknowledges received data. It is Akka.Remote's heartbeat, so it satisfies nodes that expect heartbeats, plus an extra field (15) that Protocol Buffers ignore. That field distinguishes a receipt from a real heartbeat, which must be answered.</summary>
+    /// <summary>
+    /// The receipt frame, which acknowledges received data. It is Akka.Remote's heartbeat, so it satisfies nodes that expect heartbeats, plus an extra field
+    /// (15) that Protocol Buffers ignore. That field distinguishes a receipt from a real heartbeat, which must be answered.
+    /// </summary>
     public static ReadOnlySpan<byte> Receipt => [0x12, 0x02, 0x08, 0x03, 0x78, 0x01];
 
     /// <summary>Called before each write. Returns false if the connection is dead.</summary>

@@ -103,7 +103,10 @@ internal sealed class NodeAssociation : AssociationHandle
         return true;
     }
 
-    /// <summary>Called when Akka.Remote has accepted a second connection from the same node but has not used it yet. From then on, Akka.Remote drops everything that arrives on the first connection, on which it still writes.</summary>
+    /// <summary>
+    /// Called when Akka.Remote has accepted a second connection from the same node but has not used it yet. From then on, Akka.Remote drops everything that
+    /// arrives on the first connection, on which it still writes.
+    /// </summary>
     /// <remarks>
     /// Akka.Remote expects the other node to write on the new connection. But that node may have abandoned it, after a timeout or on learning that this node
     /// has restarted, and keep writing on this one. So a message that still arrives here closes this connection, and both nodes reconnect.

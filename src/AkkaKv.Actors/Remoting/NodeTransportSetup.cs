@@ -10,6 +10,8 @@ internal sealed class NodeTransportSetup(TlsContext tls, RotatingSecret? secret)
     /// <summary>The certificates of the process.</summary>
     public TlsContext Tls => tls;
 
-    /// <summary>The cluster's shared secret, if it can be rotated at run time. If null, the setting <c>akka.remote.secure-cookie</c> is used as the secret.</summary>
+    /// <summary>
+    /// The cluster's shared secret, if it can be rotated at run time. If null, the setting <c>akka.remote.secure-cookie</c> is used as the secret.
+    /// </summary>
     public RotatingSecret? Secret => secret;
 }

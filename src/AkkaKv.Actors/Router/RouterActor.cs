@@ -14,7 +14,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Router;
 
-/// <summary><c>/user/router</c>: offers one stable port to clients that do not support Sentinel. It forwards each client to the master that the sentinels name, and moves the clients to the new master after a failover.</summary>
+/// <summary>
+/// <c>/user/router</c>: offers one stable port to clients that do not support Sentinel. It forwards each client to the master that the sentinels name, and
+/// moves the clients to the new master after a failover.
+/// </summary>
 public sealed class RouterActor : HandlerActor, IWithTimers
 {
     private readonly RouterCore _router;

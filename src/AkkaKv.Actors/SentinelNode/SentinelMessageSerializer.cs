@@ -6,7 +6,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.SentinelNode;
 
-/// <summary>Serialises each <see cref="PeerMessage"/> in binary: fields in declaration order, integers little-endian, strings as UTF-8 with a 7-bit encoded length. Akka's manifest string selects one of a fixed set of layouts, and is never resolved as a type name.</summary>
+/// <summary>
+/// Serialises each <see cref="PeerMessage"/> in binary: fields in declaration order, integers little-endian, strings as UTF-8 with a 7-bit encoded length.
+/// Akka's manifest string selects one of a fixed set of layouts, and is never resolved as a type name.
+/// </summary>
 public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     private const string HelloManifest = "sentinel-hello/3";

@@ -5,7 +5,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.SentinelNode;
 
-/// <summary>Serialises each <see cref="SlotMessage"/> in binary: fields in declaration order, integers little-endian, strings as UTF-8 with a 7-bit encoded length. Akka's manifest string selects one of a fixed set of layouts, and is never resolved as a type name.</summary>
+/// <summary>
+/// Serialises each <see cref="SlotMessage"/> in binary: fields in declaration order, integers little-endian, strings as UTF-8 with a 7-bit encoded length.
+/// Akka's manifest string selects one of a fixed set of layouts, and is never resolved as a type name.
+/// </summary>
 public sealed class SlotMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     private const string OpenedManifest = "slot-ballot-opened/1";

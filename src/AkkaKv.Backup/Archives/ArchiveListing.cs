@@ -10,7 +10,9 @@ namespace AkkaKv.Backup.Archives;
 /// <param name="Bytes">The size of the base snapshots and logs that the range's restore points use. Ranges can share these files.</param>
 internal sealed record RestorableRange(long FromMs, long ToMs, bool IsContinuous, int Shards, long Bytes);
 
-/// <summary>A FLUSHALL or FLUSHDB command recorded in a backup, with the time at which it reached the first shard and, for FLUSHDB, the database number.</summary>
+/// <summary>
+/// A FLUSHALL or FLUSHDB command recorded in a backup, with the time at which it reached the first shard and, for FLUSHDB, the database number.
+/// </summary>
 internal sealed record ListedFlush(long TimeMs, string Command, int? Database, string Client);
 
 /// <summary>What an archive can restore, according to its manifests.</summary>

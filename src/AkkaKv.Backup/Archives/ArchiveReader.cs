@@ -137,7 +137,10 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         return (await files.ReadAsync(folder, segment.File, stop)).Slice((int)(fromOffset - segment.Offset), (int)(toOffset - fromOffset));
     });
 
-    /// <summary>Whether a damaged backup may contain a restore point closer to the requested time. If a single backup has lost its manifest, only its start time is known. If a continuous backup has, the fallback copy of the manifest still lists every restore point up to the time of that copy.</summary>
+    /// <summary>
+    /// Whether a damaged backup may contain a restore point closer to the requested time. If a single backup has lost its manifest, only its start time is
+    /// known. If a continuous backup has, the fallback copy of the manifest still lists every restore point up to the time of that copy.
+    /// </summary>
     private static bool MayHideBetterPoint(BackupFolder backup, long timeMs, RestorePoint? before) =>
         backup.Damage is not null && (ArchiveNames.StartOf(backup.Name) is { } startMs
             ? before is null || (startMs <= timeMs && before.TimeMs <= startMs)

@@ -43,7 +43,9 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         Reader = new ArchiveReader(files, [backup]);
     }
 
-    /// <summary>The backup chains (each a snapshot and its log) whose logs may still grow, oldest first. Retention does not delete a chain before its log has ended.</summary>
+    /// <summary>
+    /// The backup chains (each a snapshot and its log) whose logs may still grow, oldest first. Retention does not delete a chain before its log has ended.
+    /// </summary>
     public IReadOnlyList<BackupChain> Resumable { get; private set; } = [];
 
     public bool IsFull => _failure is null && _batch.Bytes + _storingBytes >= FullBytes;

@@ -4,9 +4,14 @@ using AkkaKv.Backup.Archives.Format;
 
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>Reads the lists of a backup manifest (<see cref="ManifestPagedList{T}"/>), whose older items are stored in separate files called pages. It caches the most recently read pages.</summary>
+/// <summary>
+/// Reads the lists of a backup manifest (<see cref="ManifestPagedList{T}"/>), whose older items are stored in separate files called pages. It caches the most
+/// recently read pages.
+/// </summary>
 /// <param name="files">Access to the archive's files.</param>
-/// <param name="damaged">An optional callback for each damaged page (a file with older manifest entries). If it is set, a damaged page is treated as empty.</param>
+/// <param name="damaged">
+/// An optional callback for each damaged page (a file with older manifest entries). If it is set, a damaged page is treated as empty.
+/// </param>
 internal sealed class ManifestPageReader(ArchiveFiles files, Action<BackupException>? damaged = null)
 {
     private const int CachedPages = 32;
@@ -68,8 +73,11 @@ internal sealed class ManifestPageReader(ArchiveFiles files, Action<BackupExcept
     public async Task<List<StoredChain>> ReadChainsAsync(string backup, Manifest manifest, CancellationToken stop) =>
         [.. await ReadAllAsync(ArchiveNames.Index(backup), ManifestListTypes.Chains, manifest.EndedChains, stop), .. manifest.Chains];
 
-    /// <summary>Collects the names of all files (pages) that store a backup manifest's list. The pages form a tree, whose leaves need not be read for this.</summary>
-    public async Task CollectNamesAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, HashSet<string> names, CancellationToken stop)
+    /// <summary>
+    /// Collects the names of all files (pages) that store a backup manifest's list. The pages form a tree, whose leaves need not be read for this.
+    /// </summary>
+    public async Task CollectNamesAsync<T>(
+        string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, HashSet<string> names, CancellationToken stop)
     {
         names.UnionWith(list.Pages.Select(link => link.File.Name));
         foreach (var page in await ConcurrentStoreCalls.MapAsync(list.Pages.Where(link => link.Level > 0), link => ReadAsync(folder, kind, link, stop)))

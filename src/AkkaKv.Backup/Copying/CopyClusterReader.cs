@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>Reads the source or target cluster of a live copy directly, so that checks depend neither on the copy's local staging archive nor on the replay of that archive.</summary>
+/// <summary>
+/// Reads the source or target cluster of a live copy directly, so that checks depend neither on the copy's local staging archive nor on the replay of that
+/// archive.
+/// </summary>
 internal sealed class CopyClusterReader(JobEventLoop loop, ServerConnectionOptions access, JobProgress progress)
 {
     public ServerConnectionOptions Access => access;

@@ -149,7 +149,8 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
             }
             catch (BackupException e) when (e.IsTransient || (e.Failure == BackupFailureKind.Damaged && (mayRetryDamage || standby.Steps > steps)))
             {
-                // If the copy's local staging archive is damaged again before any restore point is applied, the damage is permanent. So the copy retries only once.
+                // If the copy's local staging archive is damaged again before any restore point is applied, the damage is permanent. So the copy retries only
+                // once.
                 mayRetryDamage = e.IsTransient;
                 loop.Log.Warning("Copying everything again. {0}", e.Message);
             }
@@ -158,7 +159,9 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
         }
     }
 
-    /// <summary>Refuses to copy a cluster into itself. Returns the source's name, which the copy writes into the keys that mark the target as having an unfinished copy.</summary>
+    /// <summary>
+    /// Refuses to copy a cluster into itself. Returns the source's name, which the copy writes into the keys that mark the target as having an unfinished copy.
+    /// </summary>
     private async Task<string> IdentifySourceAsync(CancellationToken stop)
     {
         while (true)

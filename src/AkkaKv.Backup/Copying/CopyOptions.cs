@@ -9,7 +9,10 @@ internal sealed record CopyOptions
     /// <summary>Whether the first load may remove whatever the target holds.</summary>
     public bool Replaces { get; init; }
 
-    /// <summary>Whether <see cref="Replaces"/> may remove the keys of a standby (a target that an earlier copy has filled) even when the source seems to have lost its data.</summary>
+    /// <summary>
+    /// Whether <see cref="Replaces"/> may remove the keys of a standby (a target that an earlier copy has filled) even when the source seems to have lost its
+    /// data.
+    /// </summary>
     public bool Forces { get; init; }
 
     /// <summary>How long the source's writes stay paused after the cutover.</summary>

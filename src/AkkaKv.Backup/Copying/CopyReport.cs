@@ -1,7 +1,9 @@
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>The outcome of a live copy between two clusters.</summary>
-/// <param name="IsCutOver">True if source and target had equal data and the target was released for normal use; false if the copy was stopped before that.</param>
+/// <param name="IsCutOver">
+/// True if source and target had equal data and the target was released for normal use; false if the copy was stopped before that.
+/// </param>
 /// <param name="Keys">The number of keys that were compared; 0 without a cutover.</param>
 /// <param name="Digest">The digest of the data, which is equal on source and target; empty if the copy did not cut over.</param>
 /// <param name="CompleteUntilMs">

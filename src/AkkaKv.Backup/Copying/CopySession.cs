@@ -18,7 +18,10 @@ internal sealed class CopySession(
     private long _retryDelayMs = 1_000;
     private long _retryAtMs = long.MinValue;
 
-    /// <summary>The hash slots whose data differed between source and target. They are rebuilt on the target once new snapshots have replaced all those of the compared restore point.</summary>
+    /// <summary>
+    /// The hash slots whose data differed between source and target. They are rebuilt on the target once new snapshots have replaced all those of the compared
+    /// restore point.
+    /// </summary>
     private (SlotSet Slots, RestorePoint Compared)? _repair;
     private bool _hasRepaired;
 

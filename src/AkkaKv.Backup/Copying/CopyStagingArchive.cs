@@ -32,7 +32,10 @@ internal sealed class CopyStagingArchive : IAsyncDisposable
     /// <summary>The recorder's progress with the first snapshots.</summary>
     public JobProgress Progress { get; } = new();
 
-    /// <summary>Returns a name for a restore point, which the copy stores on the target to record how far it has got. No restore point of another archive has the same name.</summary>
+    /// <summary>
+    /// Returns a name for a restore point, which the copy stores on the target to record how far it has got. No restore point of another archive has the same
+    /// name.
+    /// </summary>
     public static string NameOf(RestorePoint point) => $"{point.TimeMs}-{SequenceHash.Of(Encoding.UTF8.GetBytes(string.Join(' ', point.Shards))).Value:x16}";
 
     public static async Task<CopyStagingArchive> OpenAsync(JobEventLoop loop, WorkDirectory directory, CancellationToken stop)

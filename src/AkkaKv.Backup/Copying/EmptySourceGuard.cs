@@ -51,7 +51,10 @@ internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive
     private async Task<bool> HasImportedAsync(SlotSet slots, long heldKeys, CancellationToken stop) =>
         (await source.Finder.FindAsync(stop)).IsSharded && (await source.DigestAsync(expiredAtMs: 0, stop)).KeysIn(slots) * ShrinkFactorMax >= heldKeys;
 
-    /// <summary>Finds the restore point's shards whose replication history does not continue from the data on the target, and returns each with the affected hash slots. Slots that have only moved between shards are left out.</summary>
+    /// <summary>
+    /// Finds the restore point's shards whose replication history does not continue from the data on the target, and returns each with the affected hash slots.
+    /// Slots that have only moved between shards are left out.
+    /// </summary>
     private async Task<List<ShardPosition>> FindNewHistoriesAsync(RestorePoint point, CancellationToken stop)
     {
         if (standby.Applied is not { } applied)

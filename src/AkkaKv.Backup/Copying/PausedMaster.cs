@@ -3,7 +3,9 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>Pauses writes on one master of a copy's source cluster. Its calls cannot be cancelled, so that no CLIENT PAUSE is still in flight when the pause is ended.</summary>
+/// <summary>
+/// Pauses writes on one master of a copy's source cluster. Its calls cannot be cancelled, so that no CLIENT PAUSE is still in flight when the pause is ended.
+/// </summary>
 internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, ServerConnection connection) : IDisposable
 {
     /// <summary>How long the source stays paused if this process dies.</summary>

@@ -4,10 +4,15 @@ using AkkaKv.Backup.Targets;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>The target cluster of a live copy. It tracks which restore point of the copy's local staging archive the target holds, and writes nothing to the target until there is a restore point to apply.</summary>
+/// <summary>
+/// The target cluster of a live copy. It tracks which restore point of the copy's local staging archive the target holds, and writes nothing to the target
+/// until there is a restore point to apply.
+/// </summary>
 /// <param name="loop">The job's event loop.</param>
 /// <param name="target">The cluster that the copy writes to.</param>
-/// <param name="sourceName">A description of the source cluster. Every copy from that source writes it into the keys that mark the target as having an unfinished copy.</param>
+/// <param name="sourceName">
+/// A description of the source cluster. Every copy from that source writes it into the keys that mark the target as having an unfinished copy.
+/// </param>
 /// <param name="options">The copy's options, which say what the first load may remove.</param>
 /// <param name="progress">The job's progress.</param>
 internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, string sourceName, CopyOptions options, JobProgress progress)
@@ -29,7 +34,10 @@ internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, str
     /// <summary>How many times a restore point was applied to the target.</summary>
     public long Steps { get; private set; }
 
-    /// <summary>Whether the operator has allowed the copy to remove the target's keys in its next step. If an earlier run has already filled the target, --replace alone is not enough, because the option may be left over from the first start.</summary>
+    /// <summary>
+    /// Whether the operator has allowed the copy to remove the target's keys in its next step. If an earlier run has already filled the target, --replace alone
+    /// is not enough, because the option may be left over from the first start.
+    /// </summary>
     public bool MayReplace => options.Replaces && !HasBegun && (options.Forces || _state?.Mark is not { Job: Job });
 
     /// <summary>A counter that changes whenever slots are rebuilt on the target.</summary>

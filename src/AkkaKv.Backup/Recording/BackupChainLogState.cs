@@ -15,7 +15,10 @@ internal sealed class BackupChainLogState(BackupChain chain, long startedAt)
     /// <summary>The end of the log. It is always a committed position, so that a new master can continue there.</summary>
     public StreamPosition End { get; set; } = chain.End;
 
-    /// <summary>The time of the last checkpoint (a master's committed replication offset) that the archived log has reached. Before the first checkpoint, it is the time of the last restore point.</summary>
+    /// <summary>
+    /// The time of the last checkpoint (a master's committed replication offset) that the archived log has reached. Before the first checkpoint, it is the time
+    /// of the last restore point.
+    /// </summary>
     public long ReachedMs { get; set; }
 
     public bool IsWorthReplacing(RecorderOptions options, long now) =>

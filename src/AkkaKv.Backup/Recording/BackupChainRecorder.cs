@@ -33,7 +33,10 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
 
     public bool Awaits(Checkpoint checkpoint) => _session?.Awaits(checkpoint) == true;
 
-    /// <summary>Passes a checkpoint (a master's committed replication offset) to the replication link. If no link is open, it opens one, because the checkpoint proves that the server is a working master.</summary>
+    /// <summary>
+    /// Passes a checkpoint (a master's committed replication offset) to the replication link. If no link is open, it opens one, because the checkpoint proves
+    /// that the server is a working master.
+    /// </summary>
     public void Commit(Checkpoint checkpoint)
     {
         if (_session is not null)

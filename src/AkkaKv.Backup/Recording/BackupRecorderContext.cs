@@ -25,7 +25,10 @@ internal sealed class BackupRecorderContext(
     /// <summary>Wakes the recorder when a checkpoint request or a log has made progress, or a task has ended.</summary>
     public EventLoopSignal Changed { get; } = new(loop);
 
-    /// <summary>The latest pause during which the masters hold back their replies for a consistent restore point. Clients are waiting meanwhile, so slow work on the backup's event loop is put off until the pause ends.</summary>
+    /// <summary>
+    /// The latest pause during which the masters hold back their replies for a consistent restore point. Clients are waiting meanwhile, so slow work on the
+    /// backup's event loop is put off until the pause ends.
+    /// </summary>
     public CheckpointBarrier? Hold { get; set; }
 
     public RestorePoint? LastPoint { get; set; }

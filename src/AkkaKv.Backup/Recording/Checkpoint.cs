@@ -33,6 +33,8 @@ internal sealed class Checkpoint(HostPort master, string replicationId, long off
 
     public IReadOnlyList<string> Users { get; set; } = [];
 
-    /// <summary>The backup chains (each a snapshot and its log) whose logs have reached this checkpoint's replication offset in the same replication history.</summary>
+    /// <summary>
+    /// The backup chains (each a snapshot and its log) whose logs have reached this checkpoint's replication offset in the same replication history.
+    /// </summary>
     public List<BackupChainLogState> ReachedBy { get; } = [];
 }

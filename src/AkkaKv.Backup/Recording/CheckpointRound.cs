@@ -22,7 +22,10 @@ internal sealed class CheckpointRound(long timeMs, long startedAt, bool seeksPoi
         [.. Answers.Where(answer => !answer.Checkpoint.Slots.IsEmpty).OrderBy(answer => answer.Checkpoint.Slots.Ranges[0].First)];
 
     /// <summary>Why the checkpoints do not form a consistent state of the whole cluster; null if they do.</summary>
-    /// <remarks>Each master reports its offset and its hash slots atomically, and a master has all keys of a slot that it owns and is not migrating. So a slot move that begins between two masters' reports does no harm. A move that ends between them is detected, because the slot then has two owners or none.</remarks>
+    /// <remarks>
+    /// Each master reports its offset and its hash slots atomically, and a master has all keys of a slot that it owns and is not migrating. So a slot move that
+    /// begins between two masters' reports does no harm. A move that ends between them is detected, because the slot then has two owners or none.
+    /// </remarks>
     public static string? FindMismatch(IEnumerable<Checkpoint> checkpoints, SlotSet assigned)
     {
         var owned = SlotSet.None;

@@ -3,7 +3,10 @@ namespace AkkaKv.Backup.Recording;
 /// <summary>Decides when a checkpoint round starts, whether it may become a restore point, and whether the masters hold back their replies for it.</summary>
 internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, ClusterLayoutMonitor cluster, RestorePointQueue points)
 {
-    /// <summary>The ratio of the interval between two checkpoint pauses, in which masters hold back their replies, to the length of one pause. It keeps clients waiting for at most 2% of the time.</summary>
+    /// <summary>
+    /// The ratio of the interval between two checkpoint pauses, in which masters hold back their replies, to the length of one pause. It keeps clients waiting
+    /// for at most 2% of the time.
+    /// </summary>
     public const int HoldSpacing = 50;
 
     private const long StragglerWaitMinMs = 500;
@@ -12,7 +15,9 @@ internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, Cluste
     private CheckpointRound? _last;
     private long _holdAt = long.MinValue;
 
-    /// <summary>Why the last round of checkpoints (committed offsets requested from all masters) was not eligible to become a restore point; null if it was eligible.</summary>
+    /// <summary>
+    /// Why the last round of checkpoints (committed offsets requested from all masters) was not eligible to become a restore point; null if it was eligible.
+    /// </summary>
     public string? Obstacle { get; private set; }
 
     /// <summary>

@@ -109,7 +109,8 @@ internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection con
         _isStreaming = true;
         connection.SilenceMaxMs = long.MaxValue;
 
-        // Report version 7.2.0, because Valkey's CLUSTER SETSLOT waits for every replica of version 8 or later. Adding ACK to the REPLCONF suppresses the master's reply, which would end the replication link.
+        // Report version 7.2.0, because Valkey's CLUSTER SETSLOT waits for every replica of version 8 or later. Adding ACK to the REPLCONF suppresses the
+        // master's reply, which would end the replication link.
         if (_knowsVersions)
         {
             connection.Send("REPLCONF", "version", "7.2.0", "ACK", "0");

@@ -67,7 +67,10 @@ internal sealed class ShardRecorder(BackupRecorderContext run, ClusterLayoutMoni
         _replacement?.Commit(checkpoint);
     }
 
-    /// <summary>Takes a new base snapshot over a second replication link. Restore points keep using the old snapshot and its log until the new snapshot's log has caught up.</summary>
+    /// <summary>
+    /// Takes a new base snapshot over a second replication link. Restore points keep using the old snapshot and its log until the new snapshot's log has caught
+    /// up.
+    /// </summary>
     public void BeginRebase() => _replacement = new BackupChainRecorder(run, name, stop);
 
     /// <summary>Ends the recording of the shard's snapshots and logs, after the shard has left the cluster.</summary>

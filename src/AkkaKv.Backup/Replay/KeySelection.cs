@@ -7,7 +7,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>The keys to replay from one shard's snapshot and log: the requested keys and their inputs. An input is another key from which a requested key was derived, as by RENAME or SUNIONSTORE; it is replayed under a temporary name and removed at the end.</summary>
+/// <summary>
+/// The keys to replay from one shard's snapshot and log: the requested keys and their inputs. An input is another key from which a requested key was derived,
+/// as by RENAME or SUNIONSTORE; it is replayed under a temporary name and removed at the end.
+/// </summary>
 internal sealed class KeySelection(SlotSet slots, byte[]? glob)
 {
     private static readonly Lazy<int[]> TagOfSlot = new(FindTags);

@@ -37,7 +37,9 @@ internal sealed record LogReplayPlan(ShardPosition Start, IReadOnlyList<(string 
             : new LogReplayPlan(start, [.. steps.Select(step => step with { From = Math.Max(step.From, start.Offset) }).Where(step => step.From < step.To)]);
     }
 
-    /// <summary>Finds the older backup chain (a snapshot and its log) that the given chain replaces. Returns null if there is none, or if retention has removed it.</summary>
+    /// <summary>
+    /// Finds the older backup chain (a snapshot and its log) that the given chain replaces. Returns null if there is none, or if retention has removed it.
+    /// </summary>
     public static async Task<BackupChain?> FindFormerAsync(IArchiveReader archive, BackupChain chain, CancellationToken stop)
     {
         try

@@ -13,7 +13,10 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
     /// <summary>The replay state (selected database, functions and search indexes) at each log position that earlier calls have reached.</summary>
     private readonly Dictionary<(string ChainId, long Offset), ReplayStreamState> _states = [];
 
-    /// <summary>The keys to replay for each shard position that has been verified. They include the keys from which verification found the requested keys to be derived, as by RENAME.</summary>
+    /// <summary>
+    /// The keys to replay for each shard position that has been verified. They include the keys from which verification found the requested keys to be derived,
+    /// as by RENAME.
+    /// </summary>
     private readonly Dictionary<ShardPosition, KeySelection> _checked = [];
     private readonly HashSet<string> _reportedLosses = [];
     private FunctionLibrarySet? _sentLibraries;

@@ -78,7 +78,9 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
         }
     }
 
-    /// <summary>Notes a key that is not replayed. Verification uses this to find the keys that show that the source cluster was itself in the middle of a restore.</summary>
+    /// <summary>
+    /// Notes a key that is not replayed. Verification uses this to find the keys that show that the source cluster was itself in the middle of a restore.
+    /// </summary>
     public void Skip(ReadOnlySpan<byte> key, bool exists)
     {
         if (target is VerifyingTarget check && selection.Slots.Has(KeySlot.Of(key)))
@@ -87,7 +89,9 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
         }
     }
 
-    /// <summary>Removes the temporary keys that were replayed only because selected keys derive from them, if their original names hash to the given slots.</summary>
+    /// <summary>
+    /// Removes the temporary keys that were replayed only because selected keys derive from them, if their original names hash to the given slots.
+    /// </summary>
     public async Task RemoveInputsAsync(SlotSet slots, CancellationToken stop)
     {
         foreach (var input in selection.Inputs.Where(input => slots.Has(KeySlot.Of(input))))

@@ -23,7 +23,9 @@ internal sealed class VerifyingTarget(JobEventLoop loop, int databases) : IRepla
 
     public bool IsFull => false;
 
-    /// <summary>The marker keys found in the backup. A restore sets such keys while it runs, so they show that the source cluster was itself being restored.</summary>
+    /// <summary>
+    /// The marker keys found in the backup. A restore sets such keys while it runs, so they show that the source cluster was itself being restored.
+    /// </summary>
     public HashSet<string> RestoreMarks { get; } = [];
 
     public void NoteMark(ReadOnlySpan<byte> key, bool exists)

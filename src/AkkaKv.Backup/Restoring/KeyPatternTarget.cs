@@ -5,7 +5,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Restoring;
 
-/// <summary>Wraps the target of a restore so that clearing hash slots removes only the keys that match a glob, and the temporary keys that the replay has created.</summary>
+/// <summary>
+/// Wraps the target of a restore so that clearing hash slots removes only the keys that match a glob, and the temporary keys that the replay has created.
+/// </summary>
 internal sealed class KeyPatternTarget(ClusterTarget target, byte[] glob) : IReplayTarget
 {
     public bool IsFull => target.IsFull;

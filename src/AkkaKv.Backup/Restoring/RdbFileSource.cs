@@ -7,7 +7,10 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Restoring;
 
 /// <summary>Plain RDB files, such as the dumps of all masters.</summary>
-/// <remarks>An RDB file does not say which hash slots its server owned, so every key is restored. A slot migration can leave part of a slot's keys in another shard's file. So the file with the most keys of a slot is written last, and its values win.</remarks>
+/// <remarks>
+/// An RDB file does not say which hash slots its server owned, so every key is restored. A slot migration can leave part of a slot's keys in another shard's
+/// file. So the file with the most keys of a slot is written last, and its values win.
+/// </remarks>
 internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> paths, IReplayTarget target, RestoreOptions options, JobProgress progress)
     : IRestoreSource, IDisposable
 {

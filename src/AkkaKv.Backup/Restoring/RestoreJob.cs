@@ -35,7 +35,8 @@ internal static class RestoreJob
             }
             catch (BackupException) when (source.IsHalfRestored && options.AtMs is null)
             {
-                // A continuous backup of the target cluster has archived an interrupted run of this same restore. The key by which that run marked the target as unfinished holds the restore time that the run chose.
+                // A continuous backup of the target cluster has archived an interrupted run of this same restore. The key by which that run marked the target
+                // as unfinished holds the restore time that the run chose.
                 if (FindInterruptedTime(await cluster.InspectAsync(stop), options) is not { } timeMs || timeMs >= point.TimeMs
                     || (await archive.FindPointsAsync(timeMs, stop)).Before is not { } chosen)
                 {
@@ -79,7 +80,10 @@ internal static class RestoreJob
     private static IReplayTarget Limit(ClusterTarget cluster, RestoreOptions options) =>
         options.Match is { } glob ? new KeyPatternTarget(cluster, glob) : cluster;
 
-    /// <summary>The prefix of the description that a running restore stores in the target's marker key. It records which keys the restore is replacing, in case it is interrupted. The glob is quoted in pieces, because a long quotation would be truncated.</summary>
+    /// <summary>
+    /// The prefix of the description that a running restore stores in the target's marker key. It records which keys the restore is replacing, in case it is
+    /// interrupted. The glob is quoted in pieces, because a long quotation would be truncated.
+    /// </summary>
     private static string ScopeOf(RestoreOptions options) =>
         options.Match is { } glob ? $"keys that match {string.Concat(glob.Chunk(100).Select(piece => IncompatibleKey.Quote(piece)))} from " : "all keys from ";
 

@@ -58,7 +58,11 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
     private async Task<RestorePoint> FindNewestAsync(CancellationToken stop) => (await archive.FindPointsAsync(long.MaxValue, stop)).Before
         ?? throw new BackupException(BackupFailureKind.Damaged, "The archive has no complete backup. Check its name, and whether the backup has finished");
 
-    /// <summary>Whether a later restore point is close enough to stand for the requested time. Each shard's replayed log must end soon after that time, either at the restore point or at a flush command. A restore point that continues no earlier log belongs to another backup, which may have been taken after the data was lost.</summary>
+    /// <summary>
+    /// Whether a later restore point is close enough to stand for the requested time. Each shard's replayed log must end soon after that time, either at the
+    /// restore point or at a flush command. A restore point that continues no earlier log belongs to another backup, which may have been taken after the data
+    /// was lost.
+    /// </summary>
     private async Task<bool> IsNearAsync(RestorePoint before, RestorePoint later, CancellationToken stop)
     {
         var continues = later.TimeMs == atMs;
@@ -105,7 +109,8 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
             }
         }
 
-        // It is unknown whether a hash slot moved before or after the flush, so at the flush each of the two shards' backups may have only some of the slot's keys.
+        // It is unknown whether a hash slot moved before or after the flush, so at the flush each of the two shards' backups may have only some of the slot's
+        // keys.
         var doubtful = new SlotSet(cuts.SelectMany(cut => cut.Position.Slots.Except(cut.FormerSlots).Ranges)).Intersect(flushed);
         if (!doubtful.IsEmpty)
         {
@@ -121,7 +126,9 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         return point with { TimeMs = Math.Min(point.TimeMs, atMs!.Value), Shards = shards, IsOrdered = shards.Count == 1 };
     }
 
-    /// <summary>Finds the hash slots that a shard owned at an earlier restore point, if a full resync has since ended the snapshot and log that the point refers to.</summary>
+    /// <summary>
+    /// Finds the hash slots that a shard owned at an earlier restore point, if a full resync has since ended the snapshot and log that the point refers to.
+    /// </summary>
     private async Task<SlotSet> FindSlotsByNameAsync(RestorePoint earlier, ShardPosition position, CancellationToken stop)
     {
         var name = (await archive.FindChainAsync(position.ChainId, stop)).Shard;

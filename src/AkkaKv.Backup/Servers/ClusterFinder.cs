@@ -54,7 +54,8 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
             {
                 var failure = Explain(round, views);
 
-                // Until the cluster's layout is found, a reported cluster id cannot be trusted: the node may have been started with another cluster's data directory.
+                // Until the cluster's layout is found, a reported cluster id cannot be trusted: the node may have been started with another cluster's data
+                // directory.
                 if (_last is null)
                 {
                     _clusterId = "";
@@ -74,7 +75,10 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
         }
     }
 
-    /// <summary>The first layout found determines the cluster id, so it must come from a master that serves clients. A master without a write lease may have lost its disk, or may be using another cluster's data directory.</summary>
+    /// <summary>
+    /// The first layout found determines the cluster id, so it must come from a master that serves clients. A master without a write lease may have lost its
+    /// disk, or may be using another cluster's data directory.
+    /// </summary>
     private static bool IsServed(ClusterLayout layout, List<NodeClusterReport> views) =>
         views.Exists(node => !node.LacksLease && layout.Masters.Any(master => master.Address == node.Address));
 

@@ -157,7 +157,8 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerConnectionOptions acces
             return ReadClusterNodes(view, (await connection.RequireAsync(["CLUSTER", "NODES"], stop)).Text);
         }
 
-        // Nodes report each other's plain or TLS port, whichever they use among themselves. If all nodes use the same pair of ports, this node's own listening ports show which port to connect to.
+        // Nodes report each other's plain or TLS port, whichever they use among themselves. If all nodes use the same pair of ports, this node's own listening
+        // ports show which port to connect to.
         var (plain, secure) = (ListenerPort(view.Info, "tcp"), ListenerPort(view.Info, "tls"));
         var (wanted, unwanted) = access.Tls is null ? (plain, secure) : (secure, plain);
         return view with

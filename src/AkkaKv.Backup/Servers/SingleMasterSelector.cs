@@ -42,7 +42,8 @@ internal sealed class SingleMasterSelector(HostPort given)
             return best;
         }
 
-        // If all servers have restarted, none can be recognised as part of the cluster, so only the address that the operator gave is trusted. A new AkkaKv cluster may have got its id meanwhile.
+        // If all servers have restarted, none can be recognised as part of the cluster, so only the address that the operator gave is trusted. A new AkkaKv
+        // cluster may have got its id meanwhile.
         var history = views.FirstOrDefault(node => node.Address == given)?.ReplicationId;
         return masters.Find(node => node.ReplicationId == history && (node.ClusterId.Length == 0 || _last.HasCheckpoints));
     }

@@ -17,7 +17,9 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
 
     private readonly BitArray _waitingSlots = new(KeySlot.Count);
 
-    /// <summary>For each shard, the entries of the batch that are sent to it in this round, and the batch entry from which each command of its transaction came.</summary>
+    /// <summary>
+    /// For each shard, the entries of the batch that are sent to it in this round, and the batch entry from which each command of its transaction came.
+    /// </summary>
     private readonly List<(List<int> Entries, List<int> Origins)> _parts = [];
     private readonly List<(int Slot, BackupException Error)> _errors = [];
 
@@ -229,7 +231,10 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
         }
     }
 
-    /// <summary>Throws the first command error, but ignores errors in hash slots that have lost writes. Those errors may result from the loss, and the slots are rewritten anyway.</summary>
+    /// <summary>
+    /// Throws the first command error, but ignores errors in hash slots that have lost writes. Those errors may result from the loss, and the slots are
+    /// rewritten anyway.
+    /// </summary>
     private async Task ThrowErrorsAsync(CancellationToken stop)
     {
         if (_errors.Count == 0)

@@ -54,7 +54,10 @@ internal sealed class ClusterTarget : IReplayTarget, IDisposable
         return state!;
     }
 
-    /// <summary>Begins a restore or copy on the target: sets a key in every shard that marks the job as unfinished, turns import-mode on, and stops any earlier run that is still writing.</summary>
+    /// <summary>
+    /// Begins a restore or copy on the target: sets a key in every shard that marks the job as unfinished, turns import-mode on, and stops any earlier run that
+    /// is still writing.
+    /// </summary>
     public Task BeginAsync(CancellationToken stop)
     {
         _claim.KeepsImportMode = true;
@@ -152,7 +155,10 @@ internal sealed class ClusterTarget : IReplayTarget, IDisposable
         await _claim.RunEverywhereAsync(_ => new(), stop);
     }
 
-    /// <summary>Records on the target the position at which the job is suspended (<see cref="UnfinishedJobMarker.SuspendedAt"/>), unless the target has lost writes since the last commit. Any later write clears the position.</summary>
+    /// <summary>
+    /// Records on the target the position at which the job is suspended (<see cref="UnfinishedJobMarker.SuspendedAt"/>), unless the target has lost writes
+    /// since the last commit. Any later write clears the position.
+    /// </summary>
     public async Task SuspendAsync(string position, CancellationToken stop)
     {
         _claim.Suspension = (position, (await InspectAsync(stop)).Keys);
@@ -166,7 +172,10 @@ internal sealed class ClusterTarget : IReplayTarget, IDisposable
         }
     }
 
-    /// <summary>Turns import-mode off, and then removes the keys that mark the restore or copy as unfinished. If <see cref="BeginAsync"/> was not called, this ends the job that another run began.</summary>
+    /// <summary>
+    /// Turns import-mode off, and then removes the keys that mark the restore or copy as unfinished. If <see cref="BeginAsync"/> was not called, this ends the
+    /// job that another run began.
+    /// </summary>
     public async Task FinishAsync(CancellationToken stop)
     {
         await DrainAsync(stop);
@@ -209,7 +218,8 @@ internal sealed class ClusterTarget : IReplayTarget, IDisposable
     {
         await DrainAsync(stop);
 
-        // A flush command is safe only when all hash slots are to be cleared, because a shard may have received other slots by the time the flush runs. A flush also drops the search indexes.
+        // A flush command is safe only when all hash slots are to be cleared, because a shard may have received other slots by the time the flush runs. A flush
+        // also drops the search indexes.
         var mayFlush = slots.IsAll && glob is null && !(_options.KeepsOtherIndexes && await HasIndexesAsync(stop));
         await new TargetKeyRemover(_masters, _claim, _sender).RunAsync(slots, database, glob, mayFlush, stop);
     }

@@ -260,7 +260,9 @@ internal sealed class CommandBatch
         return _bytes.WrittenCount;
     }
 
-    /// <summary>One command in a batch for the target cluster. An entry for a plain string holds only the key and value, and is sent as part of an MSET.</summary>
+    /// <summary>
+    /// One command in a batch for the target cluster. An entry for a plain string holds only the key and value, and is sent as part of an MSET.
+    /// </summary>
     public record struct BatchedCommand(int Database, Range Bytes, Range Slots, bool IsPair)
     {
         public bool IsApplied { get; set; }

@@ -15,7 +15,10 @@ internal sealed record JobMarkerValue(string Job, string Description, string Run
     public const string KeyPattern = "akkakv:*";
     private const string Separator = " | ";
 
-    /// <summary>A number that grows with each transaction of the restore or copy, so that the progress marker key never has the same value for two different states of the target.</summary>
+    /// <summary>
+    /// A number that grows with each transaction of the restore or copy, so that the progress marker key never has the same value for two different states of
+    /// the target.
+    /// </summary>
     public long Sequence { get; init; }
 
     /// <summary>How many progress marker keys the restore or copy has set on the target, so that a reader can detect a missing one.</summary>
@@ -29,7 +32,9 @@ internal sealed record JobMarkerValue(string Job, string Description, string Run
     public static string KeyOf(string job, int slot) =>
         string.Create(CultureInfo.InvariantCulture, $"akkakv:{(job == "copy" ? "copy-in-progress" : "restore-incomplete")}:{{{SlotHashTags.Of(slot)}}}");
 
-    /// <summary>Parses the value of a key that marks an unfinished restore or copy. A value in an unrecognised format is treated as marking an unknown restore.</summary>
+    /// <summary>
+    /// Parses the value of a key that marks an unfinished restore or copy. A value in an unrecognised format is treated as marking an unknown restore.
+    /// </summary>
     public static JobMarkerValue Parse(string text)
     {
         if (text.Split(Separator, 3) is not [_, var fields, var description])

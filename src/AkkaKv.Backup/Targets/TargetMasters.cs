@@ -65,7 +65,9 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
     /// <summary>Runs a step at all masters at once, and waits for all even if one fails.</summary>
     public Task EachAsync(Func<TargetShard, Task> step) => Task.WhenAll(Shards.Select(step));
 
-    /// <summary>Returns the values of all keys that mark an unfinished restore or copy on the target, and then refreshes each master's INFO and settings.</summary>
+    /// <summary>
+    /// Returns the values of all keys that mark an unfinished restore or copy on the target, and then refreshes each master's INFO and settings.
+    /// </summary>
     public async Task<SortedDictionary<string, string>> SurveyAsync(CancellationToken stop)
     {
         var marks = new SortedDictionary<string, string>(StringComparer.Ordinal);

@@ -6,7 +6,9 @@ internal sealed record TargetOptions
     /// <summary>The kind of job that writes to the target: "restore" or "copy".</summary>
     public required string Job { get; init; }
 
-    /// <summary>A description of the source. It is stored in the keys that mark the restore or copy as unfinished, for an operator who finds one on the target.</summary>
+    /// <summary>
+    /// A description of the source. It is stored in the keys that mark the restore or copy as unfinished, for an operator who finds one on the target.
+    /// </summary>
     public string Description { get; init; } = "";
 
     /// <summary>Whether to keep the target's search indexes that the source does not have.</summary>

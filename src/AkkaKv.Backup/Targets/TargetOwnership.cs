@@ -16,7 +16,9 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     private readonly List<JobMarkerKeyState> _marks = [];
     private readonly Dictionary<TargetShard, JobMarkerKeyState> _markOf = [];
 
-    /// <summary>The ids of earlier restore or copy runs whose progress marker keys this run found on the target at its start. This run may replace those keys.</summary>
+    /// <summary>
+    /// The ids of earlier restore or copy runs whose progress marker keys this run found on the target at its start. This run may replace those keys.
+    /// </summary>
     private HashSet<string>? _formerRuns;
 
     /// <summary>The target's masters as of the last time that the job fully recovered from a failure.</summary>
@@ -27,19 +29,30 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     /// <summary>Whether import-mode is turned on and expected to stay on.</summary>
     public bool KeepsImportMode { get; set; }
 
-    /// <summary>Whether the target is fully loaded. The flag is stored in the job's progress marker keys on the target, and is cleared if the target loses data.</summary>
+    /// <summary>
+    /// Whether the target is fully loaded. The flag is stored in the job's progress marker keys on the target, and is cleared if the target loses data.
+    /// </summary>
     public bool IsComplete { get; set; }
 
-    /// <summary>The position at which the job was suspended, and the target's key count at that time. Both are stored in the job's progress marker keys, unless the target has lost data.</summary>
+    /// <summary>
+    /// The position at which the job was suspended, and the target's key count at that time. Both are stored in the job's progress marker keys, unless the
+    /// target has lost data.
+    /// </summary>
     public (string Position, long Keys)? Suspension { get; set; }
 
     /// <summary>The slots that may have lost data since the caller last reset this set.</summary>
     public SlotSet Lost { get; set; } = SlotSet.None;
 
-    /// <summary>The progress marker keys that a suspended run left on the target, whose data the caller may want to keep. If these keys have changed when this run starts, all hash slots are treated as having lost data.</summary>
+    /// <summary>
+    /// The progress marker keys that a suspended run left on the target, whose data the caller may want to keep. If these keys have changed when this run
+    /// starts, all hash slots are treated as having lost data.
+    /// </summary>
     public IReadOnlyDictionary<string, string>? Inherited { get; set; }
 
-    /// <summary>The error for a target from which the keys that mark the running job have disappeared. Only an operator can tell whether the target was promoted to normal use, or has lost the data of those shards.</summary>
+    /// <summary>
+    /// The error for a target from which the keys that mark the running job have disappeared. Only an operator can tell whether the target was promoted to
+    /// normal use, or has lost the data of those shards.
+    /// </summary>
     public static BackupException MarksAreGone(string job) => new(
         BackupFailureKind.InUse,
         $"The target's marks are gone, as after a promotion. This {job} has stopped, because clients may be using it. If nobody promoted it, it has lost data: "
@@ -121,7 +134,8 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
 
         await masters.EachAsync(shard => FenceAsync(shard, found, stop));
 
-        // The job's progress marker keys are written after any keys that slot moves have imported. So from then on, an intact marker key shows that its whole shard has lost no writes.
+        // The job's progress marker keys are written after any keys that slot moves have imported. So from then on, an intact marker key shows that its whole
+        // shard has lost no writes.
         await masters.EachAsync(
             shard => RunAsync(shard, KeepsImportMode ? new ShardTransaction().With(0, "CONFIG", "SET", "import-mode", "yes") : new(), stop));
         _marks.RemoveAll(mark => !_markOf.ContainsValue(mark));
@@ -175,7 +189,10 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         }
     }
 
-    /// <summary>Returns a reason why a shard may have lost data even though all of the job's progress marker keys have the expected values; null if there is no such reason.</summary>
+    /// <summary>
+    /// Returns a reason why a shard may have lost data even though all of the job's progress marker keys have the expected values; null if there is no such
+    /// reason.
+    /// </summary>
     private string? FindLossWithoutTrace(TargetShard shard)
     {
         if (_known is null || !KeepsImportMode)
@@ -214,7 +231,10 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         mark.Confirmed = null;
     }
 
-    /// <summary>Aborts any transaction still in flight on a shard, by rewriting the progress marker keys that such transactions WATCH. This run's own marker key is written last, so that the connection keeps watching it.</summary>
+    /// <summary>
+    /// Aborts any transaction still in flight on a shard, by rewriting the progress marker keys that such transactions WATCH. This run's own marker key is
+    /// written last, so that the connection keeps watching it.
+    /// </summary>
     private async Task FenceAsync(TargetShard shard, SortedDictionary<string, string> found, CancellationToken stop)
     {
         foreach (var mark in _marks.Where(mark => masters.OwnerOf(mark.Key) == shard).OrderBy(mark => mark == _markOf[shard]))

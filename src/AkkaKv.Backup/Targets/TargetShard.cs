@@ -70,7 +70,10 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         }
     }
 
-    /// <summary>Finds the keys that mark an unfinished restore or copy, whichever run has set them. In a large database, asking for every possible name of such a key is cheaper than scanning.</summary>
+    /// <summary>
+    /// Finds the keys that mark an unfinished restore or copy, whichever run has set them. In a large database, asking for every possible name of such a key is
+    /// cheaper than scanning.
+    /// </summary>
     public async Task<IEnumerable<(string Key, string Value)>> FindMarksAsync(CancellationToken stop)
     {
         var keys = (await connection.RequireAsync(["DBSIZE"], stop)).Integer <= KeySlot.Count
@@ -99,7 +102,10 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         RequestWriter.Write(requests, "CLIENT", "IMPORT-SOURCE", "ON");
     }
 
-    /// <summary>Throws a transient exception if the job's progress marker key, which the connection has just watched, has an unexpected value, or if import-mode is needed but off.</summary>
+    /// <summary>
+    /// Throws a transient exception if the job's progress marker key, which the connection has just watched, has an unexpected value, or if import-mode is
+    /// needed but off.
+    /// </summary>
     public async Task ReadWatchAsync(string? expected, bool needsImportMode, CancellationToken stop)
     {
         await ReadAsync("WATCH", stop);

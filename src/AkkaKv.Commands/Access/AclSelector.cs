@@ -2,7 +2,10 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>An ACL selector: one set of a user's permission rules. A request is allowed if one of the user's selectors allows the command and all of its keys and channels.</summary>
+/// <summary>
+/// An ACL selector: one set of a user's permission rules. A request is allowed if one of the user's selectors allows the command and all of its keys and
+/// channels.
+/// </summary>
 internal sealed class AclSelector
 {
     public AclSelector(CommandTable table)

@@ -85,7 +85,10 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     /// <summary>The name that stands for a user's passwords in the fingerprint message that a node sends before it forwards a password change.</summary>
     internal static string SubjectOf(string user) => $"user:{user}";
 
-    /// <summary>The name that stands for a CONFIG parameter in the fingerprint message that a node sends before it forwards a password change; null if the parameter is not a password.</summary>
+    /// <summary>
+    /// The name that stands for a CONFIG parameter in the fingerprint message that a node sends before it forwards a password change; null if the parameter is
+    /// not a password.
+    /// </summary>
     internal static string? SubjectOf(ConfigParameter? parameter) =>
         parameter == Setting.RequirePass ? DefaultUser : parameter == Setting.MasterPassword ? parameter.Name : null;
 

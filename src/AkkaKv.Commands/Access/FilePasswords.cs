@@ -24,7 +24,10 @@ internal sealed class FilePasswords
         }
     }
 
-    /// <summary>Whether ACL SETUSER tries to set passwords that differ from those in the user's password file. A full user definition with password hashes, as masters and restores send it, is accepted, but its passwords are ignored.</summary>
+    /// <summary>
+    /// Whether ACL SETUSER tries to set passwords that differ from those in the user's password file. A full user definition with password hashes, as masters
+    /// and restores send it, is accepted, but its passwords are ignored.
+    /// </summary>
     /// <param name="changed">The user with the rules applied.</param>
     /// <param name="rules">The rules given to ACL SETUSER.</param>
     public bool Forbids(AclUser changed, List<string> rules) =>

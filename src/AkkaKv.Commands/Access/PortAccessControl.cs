@@ -83,7 +83,10 @@ public sealed class PortAccessControl
         }
     }
 
-    /// <summary>Checks a request against the user's ACL rules. If it is denied, adds an ACL LOG entry and returns the error reply; otherwise returns null. Use <see cref="PortCommandLookup.Find"/> to look up the request's command.</summary>
+    /// <summary>
+    /// Checks a request against the user's ACL rules. If it is denied, adds an ACL LOG entry and returns the error reply; otherwise returns null. Use
+    /// <see cref="PortCommandLookup.Find"/> to look up the request's command.
+    /// </summary>
     public string? Refusal(PortLoginState login, CommandRow row, in Arguments request, string client, long nowMs)
     {
         if (login.User.HasAllPermissions)

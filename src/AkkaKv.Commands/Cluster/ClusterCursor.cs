@@ -15,7 +15,9 @@ namespace AkkaKv.Commands.Cluster;
 /// been scanned completely. After a map change only the slots below <see cref="Slot"/> count as scanned, and some keys are returned twice.
 /// </remarks>
 /// <param name="Slot">The first slot that the scan has not finished.</param>
-/// <param name="MapVersion">The version of the slot map that has been in force since the scan reached hash slot <paramref name="Base"/>; 0 if the scan has not begun on any shard.</param>
+/// <param name="MapVersion">
+/// The version of the slot map that has been in force since the scan reached hash slot <paramref name="Base"/>; 0 if the scan has not begun on any shard.
+/// </param>
 /// <param name="Base">The hash slot at which the scan first began to read a shard under slot map version <paramref name="MapVersion"/>.</param>
 /// <param name="Table">Identifies the hash table in which <paramref name="Position"/> is valid.</param>
 /// <param name="Position">The scan cursor within the shard's hash table.</param>

@@ -10,7 +10,10 @@ namespace AkkaKv.Commands.Cluster;
 /// Makes a newly started data node wait for the users and settings that were set through a router; its own files may lack them. Until then it serves no data or
 /// messages, and clients cannot grant themselves permissions. Any master that owns slots can supply them.
 /// </summary>
-/// <remarks>A master that owns hash slots does not wait for the cluster's settings, because it may be the only such master. Times in this class are monotonic milliseconds, except those named <c>nowMs</c>.</remarks>
+/// <remarks>
+/// A master that owns hash slots does not wait for the cluster's settings, because it may be the only such master. Times in this class are monotonic
+/// milliseconds, except those named <c>nowMs</c>.
+/// </remarks>
 public sealed class ClusterSettingsWait : ISessionHost
 {
     /// <summary>

@@ -34,7 +34,10 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>The version of the slot map that the host has on disk; null if it does not persist the map.</summary>
     public long? DurableMapVersion { get; set; }
 
-    /// <summary>Whether the slot map of <see cref="View"/> has been saved to disk. Keys in other shards' slots are deleted only after that, so that sentinels that lose their state can learn the slots' new owner from this node.</summary>
+    /// <summary>
+    /// Whether the slot map of <see cref="View"/> has been saved to disk. Keys in other shards' slots are deleted only after that, so that sentinels that lose
+    /// their state can learn the slots' new owner from this node.
+    /// </summary>
     public bool IsMapDurable => !(DurableMapVersion < View.Map?.Version);
 
     /// <summary>Whether the slots and the nodes of all shards are known.</summary>

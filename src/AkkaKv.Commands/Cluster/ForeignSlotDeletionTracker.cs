@@ -2,7 +2,11 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>Tracks the hash slots of other shards whose owner provably has the keys, so that this node may delete its copies. The only proof is a slot move that this node saw both in progress and finished, or the word of an import's source. A slot map that merely names another owner proves nothing: the keys may come from a backup, and the map from sentinels that lost their state.</summary>
+/// <summary>
+/// Tracks the hash slots of other shards whose owner provably has the keys, so that this node may delete its copies. The only proof is a slot move that this
+/// node saw both in progress and finished, or the word of an import's source. A slot map that merely names another owner proves nothing: the keys may come from
+/// a backup, and the map from sentinels that lost their state.
+/// </summary>
 internal sealed class ForeignSlotDeletionTracker
 {
     private readonly SlotKeyOrigin[] _origins = new SlotKeyOrigin[KeySlot.Count];
@@ -25,7 +29,10 @@ internal sealed class ForeignSlotDeletionTracker
     /// <summary>Whether the keys of a slot may exist nowhere else.</summary>
     public bool MayBeOnlyCopy(int slot) => _origins[slot] == SlotKeyOrigin.Unknown;
 
-    /// <summary>Updates which hash slots' keys may be deleted, when a new slot map arrives. If the map's version is not newer than the last one, all earlier proof that other shards have those keys is discarded.</summary>
+    /// <summary>
+    /// Updates which hash slots' keys may be deleted, when a new slot map arrives. If the map's version is not newer than the last one, all earlier proof that
+    /// other shards have those keys is discarded.
+    /// </summary>
     /// <param name="shard">The name of this node's shard.</param>
     /// <param name="before">The last slot map that this process knew; null if it knew none.</param>
     /// <param name="after">The new slot map.</param>

@@ -4,7 +4,11 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>Manages the keys in hash slots that this shard does not own. They are being imported, were left by a slot move, or are stray (loaded from a file, or of unknown origin). Clients cannot see them, and they neither expire nor are evicted. A master gradually removes those that <see cref="ForeignSlotDeletionTracker"/> allows, and warns of stray keys.</summary>
+/// <summary>
+/// Manages the keys in hash slots that this shard does not own. They are being imported, were left by a slot move, or are stray (loaded from a file, or of
+/// unknown origin). Clients cannot see them, and they neither expire nor are evicted. A master gradually removes those that
+/// <see cref="ForeignSlotDeletionTracker"/> allows, and warns of stray keys.
+/// </summary>
 internal sealed class ForeignSlotKeys(CommandEngine engine)
 {
     private const int KeysPerRound = 128;
@@ -48,7 +52,10 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
         RequestRecheck();
     }
 
-    /// <summary>Called on a replica when the master has changed a key. If the key exists, its hash slot may be moving back to this shard in a slot move that this node has not learned of yet.</summary>
+    /// <summary>
+    /// Called on a replica when the master has changed a key. If the key exists, its hash slot may be moving back to this shard in a slot move that this node
+    /// has not learned of yet.
+    /// </summary>
     public void ChangedByMaster(Database database, ReadOnlySpan<byte> key)
     {
         int slot = KeySlot.Of(key);

@@ -6,7 +6,10 @@ namespace AkkaKv.Commands.Cluster;
 /// Holds requests briefly while a node cannot redirect them: it has just started, or it has handed over its role and the sentinels have not announced the new
 /// master yet.
 /// </summary>
-/// <remarks>Client libraries follow a redirection at once and fetch the slot map. A new master that has not taken over yet would redirect them back, and the libraries treat a slot map that contradicts a redirection as an error.</remarks>
+/// <remarks>
+/// Client libraries follow a redirection at once and fetch the slot map. A new master that has not taken over yet would redirect them back, and the libraries
+/// treat a slot map that contradicts a redirection as an error.
+/// </remarks>
 internal sealed class RedirectionDelay(CommandEngine engine)
 {
     /// <summary>
@@ -18,7 +21,9 @@ internal sealed class RedirectionDelay(CommandEngine engine)
     private long? _unsettledSince;
     private bool _isHolding;
 
-    /// <summary>Whether a request that would get the given cluster error is held instead. Its session then waits in the state <see cref="Sessions.BlockedBySlotMove"/>.</summary>
+    /// <summary>
+    /// Whether a request that would get the given cluster error is held instead. Its session then waits in the state <see cref="Sessions.BlockedBySlotMove"/>.
+    /// </summary>
     public bool Holds(ReadOnlySpan<byte> error) => _isHolding && SlotOwnershipCheck.IsRedirection(error);
 
     /// <summary>

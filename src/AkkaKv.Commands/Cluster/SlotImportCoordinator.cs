@@ -23,7 +23,8 @@ internal sealed class SlotImportCoordinator(CommandEngine engine)
             return "TRYAGAIN This node has not heard yet that slots come to it";
         }
 
-        // The source master may have abandoned this connection and delivered the keys on another connection, and this node forgets that import when its role changes. Restarting the import would remove those keys.
+        // The source master may have abandoned this connection and delivered the keys on another connection, and this node forgets that import when its role
+        // changes. Restarting the import would remove those keys.
         if (session.Id <= _lastIdOfFormerRole)
         {
             return "ERR This node has changed its role since the connection was made";

@@ -111,7 +111,10 @@ public sealed class SlotMoveNotifier(ServerSettings settings)
         }
     }
 
-    /// <summary>Clients drop a slot move notice whose sequence number they have already seen, and two masters can report different moves under the same slot map version.</summary>
+    /// <summary>
+    /// Clients drop a slot move notice whose sequence number they have already seen, and two masters can report different moves under the same slot map
+    /// version.
+    /// </summary>
     private static long NumberOf(SlotMap map, IReadOnlyList<SlotRange> slots) => (map.Version * KeySlot.Count) + slots[0].First;
 
     private bool IsDue(long nowMs) => nowMs - _reportedAtMs >= PauseMs;

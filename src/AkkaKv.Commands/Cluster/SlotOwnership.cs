@@ -35,7 +35,10 @@ public sealed class SlotOwnership
     /// <summary>Requests held until the node can redirect them.</summary>
     internal RedirectionDelay Redirections { get; }
 
-    /// <summary>Picks hash slots that together hold the given fraction of the shard's keys. Each slot is weighted as its key count plus one, which matters when there are few keys.</summary>
+    /// <summary>
+    /// Picks hash slots that together hold the given fraction of the shard's keys. Each slot is weighted as its key count plus one, which matters when there
+    /// are few keys.
+    /// </summary>
     public IReadOnlyList<SlotRange> Choose(double fraction)
     {
         List<int> owned = GetMovable();

@@ -17,7 +17,10 @@ namespace AkkaKv.Commands.Cluster;
 /// <param name="engine">The node's command engine.</param>
 internal sealed class SlotOwnershipCheck(CommandEngine engine)
 {
-    /// <summary>The commands that may access keys that they have not declared. This includes read-only scripts, because a slot's new owner may already have accepted writes to such a key.</summary>
+    /// <summary>
+    /// The commands that may access keys that they have not declared. This includes read-only scripts, because a slot's new owner may already have accepted
+    /// writes to such a key.
+    /// </summary>
     private const CommandFlags UsesUnnamedKeys = CommandFlags.Write | CommandFlags.RunsScript;
 
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
@@ -193,7 +196,8 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             return "ERR Script attempted to access the whole keyspace, but runs on one of several shards; send this command outside of a script"u8;
         }
 
-        // Refuse a script's write to all keys while a hash slot is changing owner. If the script declared a key of another slot, it was not made to wait for that move.
+        // Refuse a script's write to all keys while a hash slot is changing owner. If the script declared a key of another slot, it was not made to wait for
+        // that move.
         return cluster.HoldsAny && row.Has(CommandFlags.Write) && !engine.Replication.IsReplica
             ? "ERR Script attempted to change all keys while a slot is changing its shard"u8
             : default;

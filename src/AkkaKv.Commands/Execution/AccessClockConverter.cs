@@ -9,7 +9,10 @@ namespace AkkaKv.Commands.Execution;
 /// <param name="NowMs">The time of the conversion, in Unix milliseconds.</param>
 public sealed record AccessClockConverter(EvictionPolicy Policy, int DecayMinutes, long NowMs) : IAccessClockConverter
 {
-    /// <summary>Idle times within this margin of the LRU clock's full range count as 0. A key that is used during a save has an access time after the save's start, and so would seem to have been idle for almost the whole range.</summary>
+    /// <summary>
+    /// Idle times within this margin of the LRU clock's full range count as 0. A key that is used during a save has an access time after the save's start, and
+    /// so would seem to have been idle for almost the whole range.
+    /// </summary>
     private const long LongestSaveSeconds = 24 * 3600;
 
     /// <summary>The access clock for a key without usage information.</summary>
@@ -36,7 +39,10 @@ public sealed record AccessClockConverter(EvictionPolicy Policy, int DecayMinute
         return facts.IdleSeconds >= 0;
     }
 
-    /// <summary>Converts the LRU or LFU access clock of a key received from another node. That node's time may be ahead of ours; without the conversion, the key would seem idle for the clock's whole range and be evicted first.</summary>
+    /// <summary>
+    /// Converts the LRU or LFU access clock of a key received from another node. That node's time may be ahead of ours; without the conversion, the key would
+    /// seem idle for the clock's whole range and be evicted first.
+    /// </summary>
     /// <param name="accessClock">The key's access clock on the other node.</param>
     /// <param name="countsUses">Whether the other node's eviction policy is LFU.</param>
     internal uint Adopt(uint accessClock, bool countsUses)

@@ -6,7 +6,10 @@ namespace AkkaKv.Commands.Execution;
 /// How a command blocked on keys (BLPOP, BZPOPMIN, XREAD) resumes. A handler that finds no data passes one to
 /// <see cref="BlockingCommandExtensions.TryWaitForKeys"/>. It may be a shared instance, or hold per-request state such as a stream's last id.
 /// </summary>
-/// <remarks>Every method gets the blocked session's context: the request in <see cref="CommandContext.Args"/>, the command table entry, the reply writer and the database. Changes are propagated only through <see cref="CommandContext.PropagateInstead(int)"/>, after the command that made the key ready.</remarks>
+/// <remarks>
+/// Every method gets the blocked session's context: the request in <see cref="CommandContext.Args"/>, the command table entry, the reply writer and the
+/// database. Changes are propagated only through <see cref="CommandContext.PropagateInstead(int)"/>, after the command that made the key ready.
+/// </remarks>
 public abstract class BlockingCommandHandler
 {
     /// <summary>The type of value that the blocked command waits for.</summary>

@@ -221,7 +221,10 @@ internal sealed class CommandPreconditions
     private static bool IsAdministration(CommandRow row) =>
         row.Has(CommandFlags.Admin) && !row.Has(CommandFlags.Write) && row.Name is not ("replconf" or "syncslots" or "setslot");
 
-    /// <summary>Whether a command sent through a router must run on a master, as all but connection-level commands must. Otherwise, until the router learns of a role change, a replica would serve stale reads and publish to no subscribers.</summary>
+    /// <summary>
+    /// Whether a command sent through a router must run on a master, as all but connection-level commands must. Otherwise, until the router learns of a role
+    /// change, a replica would serve stale reads and publish to no subscribers.
+    /// </summary>
     private bool IsForMaster(CommandRow row) =>
         row == _engine.ExecRow || row.Name is "wait" or "waitaof"
             || ((row.AllCategories & (AclCategories.Connection | AclCategories.Transaction)) == 0 && !row.Has(CommandFlags.SubscribedContext));

@@ -43,7 +43,9 @@ internal sealed class CommandRunner
     /// <summary>Whether the running command has left its session waiting.</summary>
     public bool HasBlocked { get; set; }
 
-    /// <summary>Whether the running command's error has already been counted in the statistics, because it came from a failed call inside the command's script.</summary>
+    /// <summary>
+    /// Whether the running command's error has already been counted in the statistics, because it came from a failed call inside the command's script.
+    /// </summary>
     public bool ErrorIsCounted { get; set; }
 
     /// <summary>The request that is running.</summary>

@@ -7,7 +7,10 @@ namespace AkkaKv.Commands.Execution;
 /// Compacts key memory when removals have fragmented it (<c>activedefrag</c>). Runs in slices of half a millisecond between commands. The number of slices
 /// grows with the waste, and is zero while the waste is small.
 /// </summary>
-/// <remarks>For example, if 200,000 small keys are deleted at random until a tenth remain, the memory pages in use are 8.6 times the data's size without defragmentation, and 1.3 times with it.</remarks>
+/// <remarks>
+/// For example, if 200,000 small keys are deleted at random until a tenth remain, the memory pages in use are 8.6 times the data's size without
+/// defragmentation, and 1.3 times with it.
+/// </remarks>
 internal sealed class Defragmentation(CommandEngine engine)
 {
     private const long NanosecondsPerSlice = 500_000;

@@ -7,7 +7,10 @@ namespace AkkaKv.Commands.Execution;
 /// Disconnects the clients of a demoted master, because most libraries look for the new master only when their connection closes. Redis Sentinel sends CLIENT
 /// KILL for this; here it happens on every demotion.
 /// </summary>
-/// <remarks>Cluster clients are redirected by MOVED, and could lose a request if disconnected. So they are disconnected only after a grace period; clients that found the shard through the sentinels still need that disconnect.</remarks>
+/// <remarks>
+/// Cluster clients are redirected by MOVED, and could lose a request if disconnected. So they are disconnected only after a grace period; clients that found
+/// the shard through the sentinels still need that disconnect.
+/// </remarks>
 internal sealed class DemotedMasterClients(CommandEngine engine)
 {
     /// <summary>How long after a demotion clients may still be directed to this server, in milliseconds.</summary>

@@ -127,6 +127,9 @@ internal sealed class FieldExpiry(CommandEngine engine)
         }
     }
 
-    /// <summary>Receives the names of expired hash fields as they are removed. It adds them to the propagated HDEL, and to a list if keyspace events for fields are published.</summary>
+    /// <summary>
+    /// Receives the names of expired hash fields as they are removed. It adds them to the propagated HDEL, and to a list if keyspace events for fields are
+    /// published.
+    /// </summary>
     private readonly record struct ExpiredFieldSink(Propagation Propagation, List<byte[]>? Names);
 }

@@ -43,7 +43,10 @@ internal static class HandlerFailureGuard
         }
     }
 
-    /// <summary>Whether a write command that ran out of memory may already have changed data. With its minimum number of arguments it adds one element atomically, but with more it may have stored some elements. On a replica, the answer is true for every failed write from the master.</summary>
+    /// <summary>
+    /// Whether a write command that ran out of memory may already have changed data. With its minimum number of arguments it adds one element atomically, but
+    /// with more it may have stored some elements. On a replica, the answer is true for every failed write from the master.
+    /// </summary>
     private static bool MayHaveChanged(CommandEngine engine, CommandContext context, CommandRow row, long usedBefore) =>
         row.Has(CommandFlags.Write)
         && (context.Changes > 0

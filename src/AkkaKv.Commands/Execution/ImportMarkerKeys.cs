@@ -15,7 +15,10 @@ public static class ImportMarkerKeys
     /// <summary>Whether a key is the marker that shows that a restore is incomplete.</summary>
     public static bool IsOfRestore(ReadOnlySpan<byte> key) => key.StartsWith("akkakv:restore-incomplete:{"u8);
 
-    /// <summary>Whether a backup tool's command is exempt from maxmemory. The tool must be able to clear or promote a full target server. So only commands that add data, other than the tool's own progress marker keys, are refused when they are queued.</summary>
+    /// <summary>
+    /// Whether a backup tool's command is exempt from maxmemory. The tool must be able to clear or promote a full target server. So only commands that add
+    /// data, other than the tool's own progress marker keys, are refused when they are queued.
+    /// </summary>
     internal static bool PassesMemoryLimit(ClientSession session, CommandRow row, in Arguments request) =>
         session.IsBackupTool && (!row.Has(CommandFlags.DenyOom | CommandFlags.RunsScript) || (row.FullName == "set" && IsKey(request[1])));
 }

@@ -60,7 +60,9 @@ public static class LfuCounter
         return Clock(nowMs, counter);
     }
 
-    /// <summary>If the last-decay minute stored in a key's LFU data is up to a day ahead of <paramref name="nowMs"/>, resets it to the current minute.</summary>
+    /// <summary>
+    /// If the last-decay minute stored in a key's LFU data is up to a day ahead of <paramref name="nowMs"/>, resets it to the current minute.
+    /// </summary>
     internal static uint NotAfter(uint clock, long nowMs) => (((clock >> 8) - Minute(nowMs)) & MinuteMask) <= MinutesPerDay ? Clock(nowMs, (byte)clock) : clock;
 
     private static uint Clock(long nowMs, byte counter) => (Minute(nowMs) << 8) | counter;

@@ -16,7 +16,10 @@ public static class NodeHandshakeCommands
     /// <summary>Whether the name is reserved, so that no command may be renamed to it.</summary>
     public static bool IsReserved(string name) => Names.Contains(name, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Finds the command table entry of a renamed command that another node's handshake (such as PSYNC) has sent under its original name. Returns null for any other request.</summary>
+    /// <summary>
+    /// Finds the command table entry of a renamed command that another node's handshake (such as PSYNC) has sent under its original name. Returns null for any
+    /// other request.
+    /// </summary>
     internal static CommandRow? Find(ClientSession session, in Arguments request)
     {
         if (session.Commands == CommandTable.Default)
@@ -30,7 +33,9 @@ public static class NodeHandshakeCommands
         return isOne ? CommandTable.Default.Find(name) : null;
     }
 
-    /// <summary>Finds the command table entry of a command that another node's handshake has sent under its original name, or the entry of its subcommand if it has one.</summary>
+    /// <summary>
+    /// Finds the command table entry of a command that another node's handshake has sent under its original name, or the entry of its subcommand if it has one.
+    /// </summary>
     internal static CommandRow? FindForCall(ClientSession session, in Arguments request) =>
         Find(session, request) is null ? null : CommandTable.Default.FindForCall(request);
 

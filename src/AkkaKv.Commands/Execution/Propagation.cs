@@ -5,7 +5,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Turns executed writes into the replication stream. A command is written verbatim unless its handler supplies a replacement, and SELECT is added when the database changes. If one request propagates several commands, they are wrapped in MULTI/EXEC, so that a replica never shows half of them.</summary>
+/// <summary>
+/// Turns executed writes into the replication stream. A command is written verbatim unless its handler supplies a replacement, and SELECT is added when the
+/// database changes. If one request propagates several commands, they are wrapped in MULTI/EXEC, so that a replica never shows half of them.
+/// </summary>
 /// <remarks>Corresponds to Redis 7.0's propagatePendingCommands. A plain SET is propagated without any extra copy or allocation.</remarks>
 public sealed class Propagation
 {

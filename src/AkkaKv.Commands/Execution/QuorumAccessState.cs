@@ -1,6 +1,9 @@
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Says whether clients may read and write on the master of a shard that uses a quorum. Such a master needs its lease for reads as well as writes. The host process updates this state between commands.</summary>
+/// <summary>
+/// Says whether clients may read and write on the master of a shard that uses a quorum. Such a master needs its lease for reads as well as writes. The host
+/// process updates this state between commands.
+/// </summary>
 public sealed class QuorumAccessState
 {
     /// <summary>Whether reads are held like writes: the master has no lease yet, or has not yet proved that it has every acknowledged write.</summary>

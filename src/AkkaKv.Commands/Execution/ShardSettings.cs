@@ -34,7 +34,10 @@ internal sealed class ShardSettings(CommandEngine engine)
         ? $"ERR '{parameter}' is a per-node setting and cannot be set through a router; set it on the node itself (the current master is {by.LocalAddress})"
         : null;
 
-    /// <summary>Nodes send a fingerprint of their configured password, disguised as the user name of an ACL DELUSER, before they forward a password change. This method detects such a name and stores the fingerprint; see <see cref="ConfiguredPasswords"/>.</summary>
+    /// <summary>
+    /// Nodes send a fingerprint of their configured password, disguised as the user name of an ACL DELUSER, before they forward a password change. This method
+    /// detects such a name and stores the fingerprint; see <see cref="ConfiguredPasswords"/>.
+    /// </summary>
     public void ReadLabel(ClientSession by, ReadOnlySpan<byte> name)
     {
         if (IsNode(by))
@@ -72,7 +75,11 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>Turns import-mode off before a shard gets its first hash slots. Restores and copies do not wait for a shard without slots, so it may have missed the end of import-mode, and the slot move's source would not resend that change after a restart. If the source is itself in import-mode, it turns the mode on again.</summary>
+    /// <summary>
+    /// Turns import-mode off before a shard gets its first hash slots. Restores and copies do not wait for a shard without slots, so it may have missed the end
+    /// of import-mode, and the slot move's source would not resend that change after a restart. If the source is itself in import-mode, it turns the mode on
+    /// again.
+    /// </summary>
     public void ResetImportMode(ClientSession source)
     {
         if (engine.Settings.ImportMode && Sets(Setting.ImportMode))
@@ -160,7 +167,10 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>Filters the settings requests from another node's <see cref="GetRequests"/>. It keeps those for parameters and users that are not yet set on this node, together with the password fingerprints that precede them.</summary>
+    /// <summary>
+    /// Filters the settings requests from another node's <see cref="GetRequests"/>. It keeps those for parameters and users that are not yet set on this node,
+    /// together with the password fingerprints that precede them.
+    /// </summary>
     public List<byte[][]> FindMissing(IReadOnlyList<byte[][]> requests) =>
         [.. requests.Where((request, at) => Lacks(ConfiguredPasswords.IsLabel(request) ? requests.ElementAtOrDefault(at + 1) ?? [] : request))];
 
@@ -168,7 +178,10 @@ internal sealed class ShardSettings(CommandEngine engine)
         ? !_parameters.ContainsKey(Encoding.UTF8.GetString(name))
         : !_users.Contains(AclText.Of(name)) && !_removedUsers.Contains(AclText.Of(name)));
 
-    /// <summary>Whether a settings change applies to the whole shard. It does if it comes through a router, or from the master that is moving this shard's first hash slots to it.</summary>
+    /// <summary>
+    /// Whether a settings change applies to the whole shard. It does if it comes through a router, or from the master that is moving this shard's first hash
+    /// slots to it.
+    /// </summary>
     private static bool MeansShard(ClientSession by) => by.IsRouted || by.Import is not null;
 
     private static bool IsNode(ClientSession by) => by.Import is not null || by.Kind == SessionKind.Master;

@@ -1,6 +1,9 @@
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>Looks up the configuration parameters defined in <see cref="Setting"/>, <see cref="ParametersWithoutEffect"/> and <see cref="NewerParametersWithoutEffect"/>.</summary>
+/// <summary>
+/// Looks up the configuration parameters defined in <see cref="Setting"/>, <see cref="ParametersWithoutEffect"/> and
+/// <see cref="NewerParametersWithoutEffect"/>.
+/// </summary>
 public static class ConfigTable
 {
     /// <summary>All parameters that CONFIG knows, in the order in which CONFIG GET lists them.</summary>

@@ -97,7 +97,8 @@ internal sealed class IndexUpdates(CommandEngine engine)
             _withWork.Enqueue(entry);
         }
 
-        // Only an index's initial build and the linking of new vectors into its graph must keep pace with requests. Other index work can wait for the periodic timer.
+        // Only an index's initial build and the linking of new vectors into its graph must keep pace with requests. Other index work can wait for the periodic
+        // timer.
         if (!entry.IsBuilt || entry.HasGraph)
         {
             engine.BackgroundWork.Wake();

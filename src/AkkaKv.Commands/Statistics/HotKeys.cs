@@ -36,7 +36,9 @@ internal sealed class HotKeysCostTotals
     public void Add(long nanoseconds, long bytes) => (Nanoseconds, Bytes) = (Nanoseconds + nanoseconds, Bytes + bytes);
 }
 
-/// <summary>The hot key statistics collected since one HOTKEYS START. The keys of a command share its cost equally; a script's cost goes to the keys that it was given.</summary>
+/// <summary>
+/// The hot key statistics collected since one HOTKEYS START. The keys of a command share its cost equally; a script's cost goes to the keys that it was given.
+/// </summary>
 internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long startedAtMs)
 {
     /// <summary>The largest key list capacity that is kept between requests.</summary>

@@ -2,7 +2,9 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The command flags and command tips that differ in Redis 8.8, indexed by full command name. The command table itself holds the values of Redis 7.0.</summary>
+/// <summary>
+/// The command flags and command tips that differ in Redis 8.8, indexed by full command name. The command table itself holds the values of Redis 7.0.
+/// </summary>
 internal static class Redis8Changes
 {
     private const string AllNodes = "request_policy:all_nodes response_policy:all_succeeded";

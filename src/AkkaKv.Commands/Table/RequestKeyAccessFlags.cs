@@ -7,7 +7,9 @@ namespace AkkaKv.Commands.Table;
 /// <summary>How a request uses its keys, where that depends on its other arguments.</summary>
 internal static class RequestKeyAccessFlags
 {
-    /// <summary>Returns a key specification's access flags for one request. SET reads its key only with the GET option, and BITFIELD writes only with SET or INCRBY.</summary>
+    /// <summary>
+    /// Returns a key specification's access flags for one request. SET reads its key only with the GET option, and BITFIELD writes only with SET or INCRBY.
+    /// </summary>
     public static string For(CommandRow row, KeySpec spec, in Arguments request) => row.Name switch
     {
         "set" => HasWord(request, 3, "GET"u8) ? "RW access update"

@@ -12,7 +12,10 @@ namespace AkkaKv.Configuration.State;
 /// the last one.
 /// </summary>
 /// <param name="Folder">The directory's name.</param>
-/// <param name="Address">The HOST-PORT address of the unnamed process that last used the directory. It is null if the directory belongs to a named process, whose name is then the directory's name.</param>
+/// <param name="Address">
+/// The HOST-PORT address of the unnamed process that last used the directory. It is null if the directory belongs to a named process, whose name is then the
+/// directory's name.
+/// </param>
 internal sealed partial record NodeDirectoryInfo(string Folder, string? Address)
 {
     private const string FileName = "address.json";

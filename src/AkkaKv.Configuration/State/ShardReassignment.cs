@@ -25,7 +25,8 @@ internal static class ShardReassignment
 
         new ShardAssignmentFile(disk, settings.StateDirectory).Change(change.Shard, settings.Values);
 
-        // A node that an operator has removed leaves the cluster, as a Redis node does when redis-cli sends it CLUSTER RESET. A node that votes in failovers stays, because the cluster needs the sentinels that it runs.
+        // A node that an operator has removed leaves the cluster, as a Redis node does when redis-cli sends it CLUSTER RESET. A node that votes in failovers
+        // stays, because the cluster needs the sentinels that it runs.
         if (change is { Shard: null, IsByOperator: true } && settings.Membership is { IsVoter: false } left)
         {
             disk.Delete(left.Path);
@@ -34,7 +35,10 @@ internal static class ShardReassignment
         return (settings.Name, change.Shard?.Name ?? "no shard");
     }
 
-    /// <summary>Moves the shard assignment that a node got when the cluster was first formed into its <see cref="ShardAssignmentFile"/>; from then on the sentinels decide the assignment. Returns false if the node has no such assignment.</summary>
+    /// <summary>
+    /// Moves the shard assignment that a node got when the cluster was first formed into its <see cref="ShardAssignmentFile"/>; from then on the sentinels
+    /// decide the assignment. Returns false if the node has no such assignment.
+    /// </summary>
     public static bool TakeFirstShard(IDisk disk, NodeSettings settings)
     {
         if (settings.Membership is not { InitialShard: { } place } member)

@@ -49,7 +49,10 @@ internal sealed record StateDirectoryChoice(string Folder, string? Before = null
         settings.AutoShards is null
         && (home.Port == NodeDirectoryInfo.PortOf(settings.Name) || (settings.Replication.ReplicaOf is null && !settings.Cluster.Enabled));
 
-    /// <summary>Returns a directory name made from the process's address. A number is appended if a process with another address already uses the directory of that name.</summary>
+    /// <summary>
+    /// Returns a directory name made from the process's address. A number is appended if a process with another address already uses the directory of that
+    /// name.
+    /// </summary>
     private static string FreeFolder(NodeSettings settings, IReadOnlyList<NodeDirectoryInfo> homes)
     {
         var folder = settings.Name;

@@ -11,7 +11,10 @@ namespace AkkaKv.Keyspace.Expiry;
 /// </summary>
 internal sealed unsafe class ExpiringHashes : IDisposable
 {
-    /// <summary>The sort score given to a hash whose field expiry has been postponed, which puts it last in the expiry order. It is later than any real expiry time, and exactly representable as a double.</summary>
+    /// <summary>
+    /// The sort score given to a hash whose field expiry has been postponed, which puts it last in the expiry order. It is later than any real expiry time, and
+    /// exactly representable as a double.
+    /// </summary>
     private const long DeferredMs = 1L << 62;
 
     private readonly SortedSetRoot* _root = (SortedSetRoot*)NativeMemory.AllocZeroed((nuint)sizeof(SortedSetRoot));
@@ -37,7 +40,9 @@ internal sealed unsafe class ExpiringHashes : IDisposable
     /// <summary>Approximate bytes that a key takes in this index.</summary>
     public static long CostOf(ReadOnlySpan<byte> key) => key.Length + 32 + Bucket.BytesPerSlot + TreeSlot.Size;
 
-    /// <summary>Records when the next field of a hash expires. The time is stored as a sorted set score, which represents Unix milliseconds exactly up to the year 4199.</summary>
+    /// <summary>
+    /// Records when the next field of a hash expires. The time is stored as a sorted set score, which represents Unix milliseconds exactly up to the year 4199.
+    /// </summary>
     public void Set(ReadOnlySpan<byte> key, long nextExpiryMs)
     {
         var element = _hashes.Find(key);
@@ -65,6 +70,8 @@ internal sealed unsafe class ExpiringHashes : IDisposable
     /// <summary>Removes a hash that has no expiring fields left, or whose key was removed.</summary>
     public void Remove(ReadOnlySpan<byte> key) => _hashes.Remove(_hashes.Find(key));
 
-    /// <summary>Frees the header of the index of expiring hashes. The index's other memory belongs to the database's heap and is freed with that heap.</summary>
+    /// <summary>
+    /// Frees the header of the index of expiring hashes. The index's other memory belongs to the database's heap and is freed with that heap.
+    /// </summary>
     public void Dispose() => NativeMemory.Free(_root);
 }

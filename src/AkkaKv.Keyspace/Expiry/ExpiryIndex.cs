@@ -143,7 +143,8 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     /// <summary>Fills the span with expired entries, roughly in expiry order, and returns how many it found.</summary>
     public int CollectExpired(long nowMs, Span<EntryBlock> expired)
     {
-        // Walk the min-heap breadth-first, using the output span as the queue. The walk stops at unexpired nodes, because none of their descendants can have expired.
+        // Walk the min-heap breadth-first, using the output span as the queue. The walk stops at unexpired nodes, because none of their descendants can have
+        // expired.
         var found = 0;
         if (Count > 0 && expired.Length > 0 && nowMs > At(0)->ExpireAtMs)
         {

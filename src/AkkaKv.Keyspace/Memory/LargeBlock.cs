@@ -13,7 +13,9 @@ internal unsafe struct LargeBlock
     /// <summary>Size of the header; keeps the content at malloc's 16-byte alignment.</summary>
     public const int HeaderSize = 32;
 
-    /// <summary>The allocation size from which malloc gives each block its own memory mapping, rounded up to whole pages; see <see cref="SystemMemory"/>.</summary>
+    /// <summary>
+    /// The allocation size from which malloc gives each block its own memory mapping, rounded up to whole pages; see <see cref="SystemMemory"/>.
+    /// </summary>
     public const int MappedFrom = 128 * 1024;
     private const long SystemPageSize = 4096;
 
@@ -45,7 +47,10 @@ internal unsafe struct LargeBlock
     /// <exception cref="OutOfMemoryException">The system has no more memory.</exception>
     public static LargeBlock* Create(long capacity, MemorySource source) => Create(capacity, source, out _);
 
-    /// <summary>Allocates a large memory block that is not yet in any heap's list of blocks. <paramref name="isFresh"/> means that its pages may not be backed by physical memory yet.</summary>
+    /// <summary>
+    /// Allocates a large memory block that is not yet in any heap's list of blocks. <paramref name="isFresh"/> means that its pages may not be backed by
+    /// physical memory yet.
+    /// </summary>
     public static LargeBlock* Create(long capacity, MemorySource source, out bool isFresh)
     {
         Debug.Assert(capacity > 0);

@@ -39,7 +39,10 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
         return (size + step - 1) & ~(step - 1);
     }
 
-    /// <summary>Takes a memory block with undefined content from the cache, or returns null if there is none of that size. The size must already be rounded to one of the cache's block sizes.</summary>
+    /// <summary>
+    /// Takes a memory block with undefined content from the cache, or returns null if there is none of that size. The size must already be rounded to one of
+    /// the cache's block sizes.
+    /// </summary>
     public byte* Take(nuint size)
     {
         if (size is < SizeMin or > SizeMax || _bytes == 0)
@@ -60,7 +63,10 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
         }
     }
 
-    /// <summary>Puts a freed memory block into the cache, and returns false if the cache does not keep it. The size must already be rounded to one of the cache's block sizes.</summary>
+    /// <summary>
+    /// Puts a freed memory block into the cache, and returns false if the cache does not keep it. The size must already be rounded to one of the cache's block
+    /// sizes.
+    /// </summary>
     public bool TryPut(byte* block, nuint size)
     {
         if (size is < SizeMin or > SizeMax)

@@ -43,7 +43,9 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>Bytes of the heap in use: blocks at their full size, headers of pages and blocks, and tables.</summary>
     public long UsedBytes { get; private set; }
 
-    /// <summary>The initial value of a new entry's per-snapshot "visited" bits, chosen so that every running snapshot treats the entry as already visited.</summary>
+    /// <summary>
+    /// The initial value of a new entry's per-snapshot "visited" bits, chosen so that every running snapshot treats the entry as already visited.
+    /// </summary>
     public byte EntryMarks { get; set; }
 
     /// <summary>The initial LRU or LFU eviction data of a newly created key.</summary>
@@ -145,7 +147,10 @@ internal sealed unsafe class NativeHeap : IDisposable
         return moved;
     }
 
-    /// <summary>Returns some free memory pages to the system: an eighth of those beyond a reserve kept for the next allocations, at most <paramref name="pagesMax"/>. If this is called regularly, the process size follows memory usage, and a brief drop in usage releases few pages.</summary>
+    /// <summary>
+    /// Returns some free memory pages to the system: an eighth of those beyond a reserve kept for the next allocations, at most <paramref name="pagesMax"/>. If
+    /// this is called regularly, the process size follows memory usage, and a brief drop in usage releases few pages.
+    /// </summary>
     public long ReleaseSomeIdle(long pagesMax)
     {
         const int reservePages = 16;
@@ -361,7 +366,10 @@ internal sealed unsafe class NativeHeap : IDisposable
         }
     }
 
-    /// <summary>Whether compaction should move all blocks out of a slab page. If pages are more than half full on average, blocks move from the pages below the average to those above it. Otherwise the blocks of every page that is not nearly full are moved once, which is cheaper than moving half of them several times.</summary>
+    /// <summary>
+    /// Whether compaction should move all blocks out of a slab page. If pages are more than half full on average, blocks move from the pages below the average
+    /// to those above it. Otherwise the blocks of every page that is not nearly full are moved once, which is cheaper than moving half of them several times.
+    /// </summary>
     private bool IsSparse(SlabPage* page, int sizeClass)
     {
         var isHalfFull = _usedBlocks[sizeClass] * 2 >= _pageCounts[sizeClass] * page->Capacity;

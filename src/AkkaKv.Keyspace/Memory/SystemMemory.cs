@@ -3,7 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>Allocates large aligned memory blocks from the operating system and returns them. On Linux it maps the blocks directly, because malloc would keep freed blocks and waste up to the alignment size on each. On other systems it uses the .NET runtime's aligned allocation.</summary>
+/// <summary>
+/// Allocates large aligned memory blocks from the operating system and returns them. On Linux it maps the blocks directly, because malloc would keep freed
+/// blocks and waste up to the alignment size on each. On other systems it uses the .NET runtime's aligned allocation.
+/// </summary>
 /// <remarks>
 /// Huge pages are not requested: the first write to one stalled for 3 to 7 ms while a virtual machine's host found the memory, and collapsing a full chunk into
 /// one takes as long. They would make lookups among a million keys a fifth faster, which is a few percent of a request.

@@ -64,6 +64,8 @@ internal abstract class LargeValueSnapshotIterator
     /// <summary>Frees the memory of a finished snapshot iteration.</summary>
     public virtual void Free() => _head.FreeBlocks(Heap);
 
-    /// <summary>Whether a memory block with the given per-snapshot "visited" bits existed when this snapshot started and has not been visited by it yet.</summary>
+    /// <summary>
+    /// Whether a memory block with the given per-snapshot "visited" bits existed when this snapshot started and has not been visited by it yet.
+    /// </summary>
     protected bool IsUnseen(byte marks) => ((marks ^ Contents.Heap.EntryMarks) & Bit) != 0;
 }

@@ -6,7 +6,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Tracks which snapshots are iterating over which large values of one heap. Each large value's header stores a number, called its link, that writers use to look up the value's snapshot iterators in this registry. The number is normally 0, which means that no snapshot is iterating over the value.</summary>
+/// <summary>
+/// Tracks which snapshots are iterating over which large values of one heap. Each large value's header stores a number, called its link, that writers use to
+/// look up the value's snapshot iterators in this registry. The number is normally 0, which means that no snapshot is iterating over the value.
+/// </summary>
 internal sealed unsafe class LargeValueSnapshotRegistry
 {
     private readonly Dictionary<uint, ValueUnderSnapshot> _walked = [];
@@ -79,7 +82,10 @@ internal sealed unsafe class LargeValueSnapshotRegistry
         }
     }
 
-    /// <summary>Keeps a removed consumer group allocated until all snapshots have finished iterating over its stream. The group is passed inside a temporary stream that has no key.</summary>
+    /// <summary>
+    /// Keeps a removed consumer group allocated until all snapshots have finished iterating over its stream. The group is passed inside a temporary stream that
+    /// has no key.
+    /// </summary>
     public void Keep(uint link, EntryBlock group) => _walked[link].Groups.Add(group);
 
     /// <summary>Updates the snapshot iterators of a large value after its key has moved to a new memory block.</summary>

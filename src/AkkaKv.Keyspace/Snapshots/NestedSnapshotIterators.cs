@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Iterates over a stream's consumer groups, or a group's consumers, for a snapshot. Each group or consumer needs its own nested iterator, which is created when the snapshot reaches it or just before it changes. A "visited" bit in the group or consumer records that its iterator was created.</summary>
+/// <summary>
+/// Iterates over a stream's consumer groups, or a group's consumers, for a snapshot. Each group or consumer needs its own nested iterator, which is created
+/// when the snapshot reaches it or just before it changes. A "visited" bit in the group or consumer records that its iterator was created.
+/// </summary>
 /// <param name="heap">The heap that holds the stream's groups or consumers.</param>
 /// <param name="bit">The bit that this snapshot uses in each entry to record that it has visited the entry.</param>
 /// <param name="begin">Begins the snapshot iteration over one group or consumer in its current state.</param>
@@ -24,7 +27,10 @@ internal sealed class NestedSnapshotIterators<TWalk>(NativeHeap heap, byte bit, 
         return _begun.GetValueOrDefault((nint)element.Address);
     }
 
-    /// <summary>Looks for the snapshot's next consumer group or consumer. It searches at most one hash table bucket, so it may find none. Returns false when all have been visited.</summary>
+    /// <summary>
+    /// Looks for the snapshot's next consumer group or consumer. It searches at most one hash table bucket, so it may find none. Returns false when all have
+    /// been visited.
+    /// </summary>
     public bool TryNext(HashTable table, out TWalk? next)
     {
         if (_waiting.Count == 0 && !_isScanned)

@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Iterates over a stream's producers (the senders of idempotent XADD) for a snapshot. A producer stores a bounded number of deduplication ids, so it is copied whole when the snapshot reaches it or before it changes.</summary>
+/// <summary>
+/// Iterates over a stream's producers (the senders of idempotent XADD) for a snapshot. A producer stores a bounded number of deduplication ids, so it is copied
+/// whole when the snapshot reaches it or before it changes.
+/// </summary>
 /// <param name="contents">The contents of the database that holds the stream.</param>
 /// <param name="bit">The bit that this snapshot uses in each entry to record that it has visited the entry.</param>
 /// <param name="heap">The snapshot's heap, for copies.</param>

@@ -23,7 +23,9 @@ public enum StreamGroupPartKind
     /// <summary>The next batch of the consumer's pending entries.</summary>
     ConsumerPending,
 
-    /// <summary>This snapshot part marks the end of a group's consumers. It is followed by <see cref="StreamGroupPart.Count"/> pending entries that XNACK released.</summary>
+    /// <summary>
+    /// This snapshot part marks the end of a group's consumers. It is followed by <see cref="StreamGroupPart.Count"/> pending entries that XNACK released.
+    /// </summary>
     NackedCount,
 
     /// <summary>The next entries that XNACK released, in the order of their release.</summary>

@@ -63,7 +63,9 @@ internal unsafe struct Bucket
         return (matches >> TagsAt) & AllSlots;
     }
 
-    /// <summary>Computes the short tag that a hash table bucket stores for a key's hash. The tag is never 0, because 0 marks an empty position in the bucket.</summary>
+    /// <summary>
+    /// Computes the short tag that a hash table bucket stores for a key's hash. The tag is never 0, because 0 marks an empty position in the bucket.
+    /// </summary>
     public static byte TagOf(ulong hash)
     {
         var tag = (byte)(hash >> 56);
@@ -101,7 +103,10 @@ internal unsafe struct Bucket
         SetAddress(slot, null);
     }
 
-    /// <summary>Links <paramref name="next"/> as this bucket's overflow bucket. The link takes this bucket's last position, so the entry stored in that position must already have been moved to the overflow bucket.</summary>
+    /// <summary>
+    /// Links <paramref name="next"/> as this bucket's overflow bucket. The link takes this bucket's last position, so the entry stored in that position must
+    /// already have been moved to the overflow bucket.
+    /// </summary>
     public void SetNext(Bucket* next)
     {
         Debug.Assert(_chained == 0);

@@ -113,7 +113,9 @@ internal unsafe struct BucketArray
         return segment + (index & (BucketsPerSegment - 1));
     }
 
-    /// <summary>Frees the page-sized segment of the bucket array that ends at this bucket index, if there is one. The segment's buckets must be empty.</summary>
+    /// <summary>
+    /// Frees the page-sized segment of the bucket array that ends at this bucket index, if there is one. The segment's buckets must be empty.
+    /// </summary>
     public readonly void ReleaseSegmentEndingAt(ulong index, NativeHeap heap)
     {
         if (IsSmall || (index & (BucketsPerSegment - 1)) != BucketsPerSegment - 1)
@@ -131,7 +133,10 @@ internal unsafe struct BucketArray
         segment = null;
     }
 
-    /// <summary>Frees the page-sized segment of the bucket array that starts at this bucket index, when the array is emptied from its end. The segment's buckets must be empty.</summary>
+    /// <summary>
+    /// Frees the page-sized segment of the bucket array that starts at this bucket index, when the array is emptied from its end. The segment's buckets must be
+    /// empty.
+    /// </summary>
     public readonly void ReleaseSegmentStartingAt(ulong index, NativeHeap heap) => ReleaseSegmentEndingAt(index + BucketsPerSegment - 1, heap);
 
     /// <summary>Frees the bucket array, but not its overflow buckets.</summary>

@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Values;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>The hash table that holds the elements of one large hash, set or sorted set. Each element is a memory block with the field or member as its key and the associated data as its value. This struct is only a handle; the table's state is in native memory.</summary>
+/// <summary>
+/// The hash table that holds the elements of one large hash, set or sorted set. Each element is a memory block with the field or member as its key and the
+/// associated data as its value. This struct is only a handle; the table's state is in native memory.
+/// </summary>
 /// <param name="root">The address of the hash table's state, which is embedded in the header of the large hash, set or sorted set.</param>
 /// <param name="heap">The heap that holds the table and its elements; may be null if the table is only read.</param>
 /// <param name="hasher">The hash function; may be null if the table is only enumerated.</param>

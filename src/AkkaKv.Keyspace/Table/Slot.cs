@@ -1,7 +1,10 @@
 namespace AkkaKv.Keyspace.Table;
 
 /// <summary>The location of an entry in a hash table; valid until the table changes. <c>default</c> means none.</summary>
-/// <remarks>A hash table position is packed into one machine word, so that an <see cref="Keyspace.Entry"/> is passed in two registers. The packing relies on addresses having 48 bits, as the table's buckets do.</remarks>
+/// <remarks>
+/// A hash table position is packed into one machine word, so that an <see cref="Keyspace.Entry"/> is passed in two registers. The packing relies on addresses
+/// having 48 bits, as the table's buckets do.
+/// </remarks>
 internal readonly unsafe struct Slot(Bucket* bucket, int index)
 {
     private const int IndexBits = 4;

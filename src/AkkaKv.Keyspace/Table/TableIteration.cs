@@ -9,7 +9,8 @@ internal static unsafe class TableIteration
     private const int RandomTries = 128;
     private const int RandomChainLimit = 12;
 
-    // The number of entries per bucket that random sampling assumes while a hash table doubles. It is higher than usual, because the buckets that are split last are fuller than any others.
+    // The number of entries per bucket that random sampling assumes while a hash table doubles. It is higher than usual, because the buckets that are split
+    // last are fuller than any others.
     private const int RandomChainLimitWhileGrowing = 16;
 
     /// <summary>How many random buckets are drawn at a time. Sampling accepts one in two to five of them.</summary>
@@ -136,7 +137,8 @@ internal static unsafe class TableIteration
 
         if (table.Root->IsGrowing)
         {
-            // Splitting a bucket creates a second bucket, whose index comes after all indexes of the old table. The highest random bits were already used, so shift them out.
+            // Splitting a bucket creates a second bucket, whose index comes after all indexes of the old table. The highest random bits were already used, so
+            // shift them out.
             index = Math.BigMul(random << 16, (ulong)main.BucketCount + table.Root->MovedBuckets, out _);
             return table.FirstBucket(index);
         }

@@ -15,7 +15,10 @@ namespace AkkaKv.Keyspace.Table;
 /// </remarks>
 internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, KeyHasher? hasher)
 {
-    /// <summary>Hash tables with at least this many buckets double gradually. In a smaller table, the partly used pages of the bucket arrays would waste as much memory as gradual doubling saves.</summary>
+    /// <summary>
+    /// Hash tables with at least this many buckets double gradually. In a smaller table, the partly used pages of the bucket arrays would waste as much memory
+    /// as gradual doubling saves.
+    /// </summary>
     public const long GradualFromBuckets = 4096;
 
     // The load at which a table grows: 6.5 of 9 slots per bucket. About an eighth of the buckets then has an overflow bucket.

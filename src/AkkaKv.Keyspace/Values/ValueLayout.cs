@@ -9,7 +9,10 @@ internal enum ValueLayout : byte
     /// <summary>The value is one buffer in Redis's intset format.</summary>
     Integers = 1,
 
-    /// <summary>The value is a large data structure that spans many memory blocks, and only its header is stored with the key; see <see cref="Types.IMultiBlockValueOperations"/>.</summary>
+    /// <summary>
+    /// The value is a large data structure that spans many memory blocks, and only its header is stored with the key; see
+    /// <see cref="Types.IMultiBlockValueOperations"/>.
+    /// </summary>
     Structured = 2,
 
     /// <summary>A hash with expiring fields, as a listpack of fields, values and expiries; see <see cref="Hashes.ExpiringListpack"/>.</summary>

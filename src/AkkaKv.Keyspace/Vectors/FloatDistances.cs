@@ -4,7 +4,9 @@ using System.Runtime.Intrinsics;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>Selects the component type and the distance metric for a search index's vectors. The cosine metric uses the inner product of normalized vectors.</summary>
+/// <summary>
+/// Selects the component type and the distance metric for a search index's vectors. The cosine metric uses the inner product of normalized vectors.
+/// </summary>
 internal enum FloatDistanceKind : byte
 {
     /// <summary>No float kernel is used, because the vectors belong to a vector set and not to a search index.</summary>
@@ -128,7 +130,8 @@ internal static unsafe class FloatDistances
 
     private readonly struct HalfPrecisionComponents : IVectorComponentReader<float>
     {
-        // Constants for converting half-precision numbers to floats: the mask of the exponent bits once shifted to their position in a float, and the constant that converts between the two exponent formats.
+        // Constants for converting half-precision numbers to floats: the mask of the exponent bits once shifted to their position in a float, and the constant
+        // that converts between the two exponent formats.
         private const int Exponent = 31 << 23;
         private const int BiasDifference = (127 - 15) << 23;
         private const int SmallestNormal = BiasDifference + (1 << 23);

@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>Adds and removes the nodes of an HNSW graph. The same calls give the same graph on every machine. This struct only refers to the graph and has no state of its own.</summary>
+/// <summary>
+/// Adds and removes the nodes of an HNSW graph. The same calls give the same graph on every machine. This struct only refers to the graph and has no state of
+/// its own.
+/// </summary>
 internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
 {
     private const int FirstRoom = 4;
@@ -125,7 +128,10 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         Free(node);
     }
 
-    /// <summary>Completes a deep copy of a graph, whose top-level struct starts as a bytewise copy of <paramref name="source"/>, by copying the nodes. If memory runs out, <see cref="FreeSome"/> frees the nodes copied so far.</summary>
+    /// <summary>
+    /// Completes a deep copy of a graph, whose top-level struct starts as a bytewise copy of <paramref name="source"/>, by copying the nodes. If memory runs
+    /// out, <see cref="FreeSome"/> frees the nodes copied so far.
+    /// </summary>
     public void CopyFrom(GraphRoot* source)
     {
         *graph = new GraphRoot { Format = source->Format, M = source->M };
@@ -141,7 +147,10 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         graph->Entry = source->Entry == null ? null : graph->Nodes[source->Entry->Id];
     }
 
-    /// <summary>Frees as many graph nodes as the work budget allows, and returns true when none are left. A partly freed graph must not be used, except to free the rest.</summary>
+    /// <summary>
+    /// Frees as many graph nodes as the work budget allows, and returns true when none are left. A partly freed graph must not be used, except to free the
+    /// rest.
+    /// </summary>
     public bool FreeSome(ref int budget)
     {
         for (; graph->Count > 0 && budget > 0; budget--)

@@ -3,7 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>The header of an HNSW graph node in native memory. The stored vector follows, then a <see cref="LinkList"/> for each layer from 0 to <see cref="Level"/>. The node never moves in memory.</summary>
+/// <summary>
+/// The header of an HNSW graph node in native memory. The stored vector follows, then a <see cref="LinkList"/> for each layer from 0 to <see cref="Level"/>.
+/// The node never moves in memory.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct GraphNode
 {

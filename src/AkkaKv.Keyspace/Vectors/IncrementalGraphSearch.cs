@@ -18,7 +18,8 @@ internal unsafe interface IGraphNodeLabeler
 /// </summary>
 internal sealed unsafe class IncrementalGraphSearch
 {
-    // Cost estimates for a graph search: how many vector bytes can be compared in about 100 microseconds, and the fixed overhead of one comparison, also expressed in bytes.
+    // Cost estimates for a graph search: how many vector bytes can be compared in about 100 microseconds, and the fixed overhead of one comparison, also
+    // expressed in bytes.
     private const int BytesPerStep = 400_000;
     private const int BytesPerVisit = 400;
 

@@ -97,7 +97,10 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         return count;
     }
 
-    /// <summary>Selects those of the given graph nodes that are not yet linked to this node, writes them as sorted <see cref="GraphCandidate"/>s, and returns their number.</summary>
+    /// <summary>
+    /// Selects those of the given graph nodes that are not yet linked to this node, writes them as sorted <see cref="GraphCandidate"/>s, and returns their
+    /// number.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public int RankUnlinked(GraphNode* node, ReadOnlySpan<int> others, Span<long> candidates)
     {
@@ -120,7 +123,10 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
     private bool IsStranger(GraphNode* node, long candidate) =>
         GraphCandidate.IdOf(candidate) != node->Id && !node->Links(layer).Ids.Contains(GraphCandidate.IdOf(candidate));
 
-    /// <summary>The HNSW paper's diversity heuristic (algorithm 4). A candidate is not worth a link if one of the node's nearer neighbours is closer to the candidate than the node is, or is a copy of the candidate.</summary>
+    /// <summary>
+    /// The HNSW paper's diversity heuristic (algorithm 4). A candidate is not worth a link if one of the node's nearer neighbours is closer to the candidate
+    /// than the node is, or is a copy of the candidate.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool LeadsElsewhere(GraphNode* node, long candidate)
     {

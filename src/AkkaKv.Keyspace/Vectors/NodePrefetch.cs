@@ -17,7 +17,10 @@ internal static unsafe class NodePrefetch
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Start(GraphNode* node, int vectorBytes) => Fetch((byte*)node, Math.Min(sizeof(GraphNode) + vectorBytes, StartBytesMax));
 
-    /// <summary>Prefetches the part of a graph node's vector that <see cref="Start"/> left out. Only the node compared next gets this, because doing it for all neighbours would exceed the processor's limit of outstanding loads.</summary>
+    /// <summary>
+    /// Prefetches the part of a graph node's vector that <see cref="Start"/> left out. Only the node compared next gets this, because doing it for all
+    /// neighbours would exceed the processor's limit of outstanding loads.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Rest(GraphNode* node, int vectorBytes) =>
         Fetch((byte*)node + StartBytesMax + CacheLine, Math.Min(sizeof(GraphNode) + vectorBytes, BytesMax) - StartBytesMax - CacheLine);

@@ -28,7 +28,10 @@ internal sealed unsafe class EpollIo : SocketIo
     /// <summary>The maximum number of buffer segments in one send.</summary>
     private const int RunsMax = 16;
 
-    /// <summary>The maximum bytes passed to one send call, which the kernel copies in about half a millisecond. With a limit of 256 KB, sending a large value would cost a third more.</summary>
+    /// <summary>
+    /// The maximum bytes passed to one send call, which the kernel copies in about half a millisecond. With a limit of 256 KB, sending a large value would cost
+    /// a third more.
+    /// </summary>
     private const int SentAtOnceMax = 2 * 1024 * 1024;
 
     /// <summary>

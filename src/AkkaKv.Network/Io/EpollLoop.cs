@@ -170,7 +170,10 @@ public sealed unsafe class EpollLoop
         /// <summary>The actions to run after all events have been delivered.</summary>
         public Queue<Action> AtEnd { get; } = new();
 
-        /// <summary>Takes over the undelivered epoll events of <paramref name="other"/>. Called on the thread that fetched them, before the new thread starts delivering events.</summary>
+        /// <summary>
+        /// Takes over the undelivered epoll events of <paramref name="other"/>. Called on the thread that fetched them, before the new thread starts delivering
+        /// events.
+        /// </summary>
         public void TakeOver(EventRound other)
         {
             Volatile.Write(ref Loop._awakeSince, Environment.TickCount64);

@@ -36,7 +36,10 @@ internal abstract class SocketIo
     public static SocketIo Over(Socket socket, ISocketIoOwner owner, bool isOutgoing, int? thread = null) =>
         LinuxCalls.AreSupported && !IsPortable && !isOutgoing ? new EpollIo(socket, owner, thread) : new AsyncEventArgsSocketIo(socket, owner);
 
-    /// <summary>Whether all available input has been read from the socket, so that the connection must call <see cref="TryWait"/> before it receives again. Always false in implementations whose receive waits for input itself.</summary>
+    /// <summary>
+    /// Whether all available input has been read from the socket, so that the connection must call <see cref="TryWait"/> before it receives again. Always false
+    /// in implementations whose receive waits for input itself.
+    /// </summary>
     public abstract bool IsDrained { get; }
 
     /// <summary>Whether a connection can wait for input without holding a receive buffer.</summary>

@@ -7,6 +7,9 @@ namespace AkkaKv.Network.Tls;
 /// <param name="atStart">The password file's content when the settings were read.</param>
 public sealed class KeyPasswordSource(RotatingSecret secret, string atStart)
 {
-    /// <summary>Returns the passwords to try on the private key. The password's CONFIG parameter keeps its startup value when the password file changes, so the parameter is used only after CONFIG SET has changed it.</summary>
+    /// <summary>
+    /// Returns the passwords to try on the private key. The password's CONFIG parameter keeps its startup value when the password file changes, so the
+    /// parameter is used only after CONFIG SET has changed it.
+    /// </summary>
     internal IEnumerable<string> GetCandidates(string parameter) => parameter == atStart ? secret.Value.Accepted : [parameter, .. secret.Value.Accepted];
 }

@@ -83,7 +83,9 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     /// The connection to notify when the socket becomes unusable, or the peer ends its stream while no read is pending. It is passed at the start because an
     /// outgoing stream is created before its connection.
     /// </param>
-    /// <param name="firstArrived">A callback invoked once when the first bytes of the TLS handshake arrive, instead of waking a reader. It is null if the handshake is already over.</param>
+    /// <param name="firstArrived">
+    /// A callback invoked once when the first bytes of the TLS handshake arrive, instead of waking a reader. It is null if the handshake is already over.
+    /// </param>
     public bool Start(ISocketIoOwner connection, Action? firstArrived)
     {
         (_connection, _firstArrived) = (connection, firstArrived);

@@ -26,7 +26,10 @@ public sealed class TlsContext
     /// <summary>Whether a certificate or key file is a pipe. Reading a pipe again would find nothing, or block.</summary>
     public bool HasPipe => _state.HasPipe;
 
-    /// <summary>The server certificate, the separate client certificate for outgoing connections, and the CA certificate that expires first. Each is null if there is none.</summary>
+    /// <summary>
+    /// The server certificate, the separate client certificate for outgoing connections, and the CA certificate that expires first. Each is null if there is
+    /// none.
+    /// </summary>
     public (X509Certificate2? Server, X509Certificate2? Client, X509Certificate2? Authority) Certificates
     {
         get
@@ -71,7 +74,10 @@ public sealed class TlsContext
         SettingsChanged?.Invoke();
     }
 
-    /// <summary>Applies new contents of the configured certificate and key files. Returns false if the certificates are unchanged, or if <see cref="Change"/> was called since the files were read.</summary>
+    /// <summary>
+    /// Applies new contents of the configured certificate and key files. Returns false if the certificates are unchanged, or if <see cref="Change"/> was called
+    /// since the files were read.
+    /// </summary>
     /// <param name="readFor">The <see cref="Settings"/> from before the files were read.</param>
     /// <param name="files">The new contents of the certificate and key files.</param>
     /// <param name="now">The time at which new certificates must be valid.</param>

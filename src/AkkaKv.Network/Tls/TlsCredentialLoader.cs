@@ -158,7 +158,8 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new TlsConfigurationException(setting, e.Message.StartsWith($"{file} ", StringComparison.Ordinal) ? e.Message : $"{file} cannot be read: {e.Message}", e);
+            throw new TlsConfigurationException(
+                setting, e.Message.StartsWith($"{file} ", StringComparison.Ordinal) ? e.Message : $"{file} cannot be read: {e.Message}", e);
         }
     }
 }

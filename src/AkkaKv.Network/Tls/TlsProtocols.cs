@@ -25,7 +25,8 @@ internal static class TlsProtocols
                 "TLSV1.2" => SslProtocols.Tls12,
                 "TLSV1.3" => SslProtocols.Tls13,
                 "TLSV1" or "TLSV1.1" => throw new TlsConfigurationException("protocols", $"'{word}' is not secure any more; expected TLSv1.2 and TLSv1.3"),
-                _ => throw new TlsConfigurationException("protocols", $"Invalid tls-protocols specified. Use a combination of 'TLSv1.2' and 'TLSv1.3', found '{word}'"),
+                _ => throw new TlsConfigurationException(
+                    "protocols", $"Invalid tls-protocols specified. Use a combination of 'TLSv1.2' and 'TLSv1.3', found '{word}'"),
             };
         }
 
@@ -71,7 +72,10 @@ internal static class TlsProtocols
             ? suite
             : throw new TlsConfigurationException(setting, $"'{given}' is not the name of a cipher; groups and exclusions (HIGH, !aNULL) are not understood");
 
-    /// <summary>Translate an OpenSSL cipher name to its standard name: ECDHE-RSA-AES128-GCM-SHA256 becomes TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256. The key exchange defaults to RSA, and the mode to CBC.</summary>
+    /// <summary>
+    /// Translate an OpenSSL cipher name to its standard name: ECDHE-RSA-AES128-GCM-SHA256 becomes TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256. The key exchange
+    /// defaults to RSA, and the mode to CBC.
+    /// </summary>
     private static string StandardName(string name)
     {
         if (name.StartsWith("TLS_", StringComparison.Ordinal))

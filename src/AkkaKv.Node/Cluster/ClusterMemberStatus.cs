@@ -1,6 +1,8 @@
 namespace AkkaKv.Node.Cluster;
 
-/// <summary>The stages of a node's cluster membership, named as in Akka.Cluster. A subscriber to membership events may miss any stage except the final removal.</summary>
+/// <summary>
+/// The stages of a node's cluster membership, named as in Akka.Cluster. A subscriber to membership events may miss any stage except the final removal.
+/// </summary>
 internal enum ClusterMemberStatus
 {
     /// <summary>The node has asked to join the cluster.</summary>

@@ -44,7 +44,10 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     /// <summary>The node's <c>akkakv.zone</c>, for the status; empty from earlier versions.</summary>
     public string Zone { get; init; } = "";
 
-    /// <summary>The node's description of its saved slot map (<see cref="Witness"/>). A data node of an earlier version sends none, and is treated as having saved no slot map.</summary>
+    /// <summary>
+    /// The node's description of its saved slot map (<see cref="Witness"/>). A data node of an earlier version sends none, and is treated as having saved no
+    /// slot map.
+    /// </summary>
     internal ClusterHistoryEvidence? EffectiveWitness =>
         Witness ?? (Roles.Contains(RoleNames.Data) ? new ClusterHistoryEvidence(MasterName, ShardSize: 1, HasQuorum: false, MapVersion: 0) : null);
 }
@@ -71,7 +74,10 @@ public sealed record ShardsUpdate(SlotMap? Map, IReadOnlyList<Shard> Shards) : S
 
 /// <summary>A sentinel assigns an unassigned data node to a shard, or releases a node whose shard no longer has slots.</summary>
 /// <param name="ShardName">The name of the assigned shard; empty if the node is released.</param>
-/// <param name="Nodes">The assigned shard's nodes, master first. If the shard name is empty (a release), the list is empty too, except that a replica leaving a shard without a quorum gets the nodes that stay.</param>
+/// <param name="Nodes">
+/// The assigned shard's nodes, master first. If the shard name is empty (a release), the list is empty too, except that a replica leaving a shard without a
+/// quorum gets the nodes that stay.
+/// </param>
 public sealed record ShardAssignmentNotice(string ShardName, IReadOnlyList<ShardNode> Nodes) : SentinelNotice;
 
 /// <summary>A sentinel sends a master the new member list of its quorum.</summary>

@@ -14,7 +14,10 @@ internal static class RejoinPolicy
     /// <summary>How many "not a member" answers a node needs while its own join may not have reached every member. Gossip is slow on a busy machine.</summary>
     private const int AnswersWhileJoining = 30;
 
-    /// <summary>Whether this node should conclude that it was removed from the cluster, when another member answers that this node is not a member. The other member may simply not have seen this node join yet.</summary>
+    /// <summary>
+    /// Whether this node should conclude that it was removed from the cluster, when another member answers that this node is not a member. The other member may
+    /// simply not have seen this node join yet.
+    /// </summary>
     /// <param name="answers">The number of consecutive "not a member" answers from the other node.</param>
     /// <param name="isUp">Whether every member has seen this node join.</param>
     public static bool WasRemoved(int answers, bool isUp) => answers >= (isUp ? AnswersMin : AnswersWhileJoining);

@@ -18,7 +18,10 @@ namespace AkkaKv.Node.DataNode;
 /// </remarks>
 internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine engine, ReplicationController replication, CommitGate gate) : ICheckpoints
 {
-    /// <summary>The margin by which a long timer can fire late. When a backup checkpoint's hold on replies is this close to its timeout, the remaining time is measured in one-millisecond steps.</summary>
+    /// <summary>
+    /// The margin by which a long timer can fire late. When a backup checkpoint's hold on replies is this close to its timeout, the remaining time is measured
+    /// in one-millisecond steps.
+    /// </summary>
     private const long TimerSlackMs = 4;
 
     private readonly Dictionary<long, OpenCheckpointMark> _marks = [];

@@ -22,7 +22,10 @@ internal sealed class ClusterPublishing(DataNodeContext context, CommandEngine e
         }
     }
 
-    /// <summary>Delivers a pub/sub message that was published on another node. Clients of a router are subscribed on one node of every shard, so this node gives them only the messages published in its own shard.</summary>
+    /// <summary>
+    /// Delivers a pub/sub message that was published on another node. Clients of a router are subscribed on one node of every shard, so this node gives them
+    /// only the messages published in its own shard.
+    /// </summary>
     public void Receive(MessagePublished message)
     {
         if (message.ShardName == context.ShardName)

@@ -8,7 +8,10 @@ namespace AkkaKv.Node.DataNode;
 /// </summary>
 internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeyspaceWork, IThreadPoolWorkItem
 {
-    /// <summary>After this many checks in which the keyspace actor has handled no new message, a probe message is sent to measure its delay. By default the keyspace's periodic timer fires once for every two checks.</summary>
+    /// <summary>
+    /// After this many checks in which the keyspace actor has handled no new message, a probe message is sent to measure its delay. By default the keyspace's
+    /// periodic timer fires once for every two checks.
+    /// </summary>
     private const int QuietChecksMax = 2;
 
     private KeyspaceWorkContext? _turn;

@@ -54,7 +54,10 @@ internal static class MigrationTransfer
         && retry.Replies.All(index => IsError(first.Replies[index]))
         && retry.Replies.Any(index => first.Replies[index].StartsWith("-ERR Bad data format", StringComparison.Ordinal));
 
-    /// <summary>Merges the replies from resending hash keys in Valkey's format into the replies of MIGRATE's first attempt. A hash key keeps its first error, and so is not deleted locally, unless the retry stored it or got BUSYKEY.</summary>
+    /// <summary>
+    /// Merges the replies from resending hash keys in Valkey's format into the replies of MIGRATE's first attempt. A hash key keeps its first error, and so is
+    /// not deleted locally, unless the retry stored it or got BUSYKEY.
+    /// </summary>
     private static MigrationResult Merge(ValkeyMigrationRetry retry, MigrationResult first, MigrationResult second, int preliminaries)
     {
         if (second.Replies.Take(preliminaries).Any(IsError))

@@ -35,7 +35,9 @@ internal sealed class MemberStateJournal(
     private MemberStateAtEpoch? _current;
     private ReplicationId _currentId;
 
-    /// <summary>The replication offset from which the append-only file contains both the current replication id and the master's latest epoch announcement.</summary>
+    /// <summary>
+    /// The replication offset from which the append-only file contains both the current replication id and the master's latest epoch announcement.
+    /// </summary>
     private long _settlesAt;
     private DurabilityLevel _keptBy;
     private long _keptUntil;
@@ -61,7 +63,10 @@ internal sealed class MemberStateJournal(
     /// <summary>Whether quorum.json is no longer true and cannot be replaced.</summary>
     public bool IsBlocked => _isBlocked;
 
-    /// <summary>Whether this replica may acknowledge replication offsets to its master. It may not while shutting down, because it still applies the stream but no longer writes it to its files. Safe from any thread.</summary>
+    /// <summary>
+    /// Whether this replica may acknowledge replication offsets to its master. It may not while shutting down, because it still applies the stream but no
+    /// longer writes it to its files. Safe from any thread.
+    /// </summary>
     public bool MayConfirm => !_isBlocked && !_hasEnded;
 
     /// <summary>Whether quorum.json was written since this machine started.</summary>

@@ -58,7 +58,10 @@ internal sealed class QuorumFile(IDisk disk, string directory)
         _isUnsynced = !isDurable;
     }
 
-    /// <summary>Fsyncs quorum.json in the background if the last <see cref="Write"/> skipped the fsync. Otherwise a power loss could destroy the file much later, and if an operator then accepted data loss, this node would rank below one with older data.</summary>
+    /// <summary>
+    /// Fsyncs quorum.json in the background if the last <see cref="Write"/> skipped the fsync. Otherwise a power loss could destroy the file much later, and if
+    /// an operator then accepted data loss, this node would rank below one with older data.
+    /// </summary>
     public void SyncInBackground(IWorkers workers)
     {
         if (!_isUnsynced)

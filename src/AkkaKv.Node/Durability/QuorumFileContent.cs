@@ -1,6 +1,9 @@
 namespace AkkaKv.Node.Durability;
 
-/// <summary>The content of quorum.json. It records the replication history of the node's data, and the conditions under which the restarted node can be sure that it still has every write it acknowledged.</summary>
+/// <summary>
+/// The content of quorum.json. It records the replication history of the node's data, and the conditions under which the restarted node can be sure that it
+/// still has every write it acknowledged.
+/// </summary>
 /// <remarks>
 /// <see cref="Earlier"/> and <see cref="KeptUntil"/> are optional: older releases neither write nor read them, so the format number is the same.
 /// </remarks>

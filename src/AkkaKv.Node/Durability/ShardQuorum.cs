@@ -97,7 +97,9 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>How long a reply waits for a majority.</summary>
     public TimeSpan ReplyTimeout { get; set; }
 
-    /// <summary>The epoch to request with the master's lease: one that no earlier master has had, as far as this node knows. It is 0 if the shard has no quorum.</summary>
+    /// <summary>
+    /// The epoch to request with the master's lease: one that no earlier master has had, as far as this node knows. It is 0 if the shard has no quorum.
+    /// </summary>
     public long NextEpoch => IsOn ? MemberState.Epoch + 1 : 0;
 
     /// <summary>The member state reported to the sentinels; null without a quorum.</summary>

@@ -47,7 +47,10 @@ internal enum StartupDataState
 /// <param name="MemberState">The recorded member state that applies to the data; null if none does.</param>
 internal sealed record StartupDataVerdict(StartupDataState Kind, MemberStateAtEpoch? MemberState = null)
 {
-    /// <summary>Whether the loaded data keep their replication id. If not, the node takes a new id, so that a partial resynchronisation cannot combine its data with different data.</summary>
+    /// <summary>
+    /// Whether the loaded data keep their replication id. If not, the node takes a new id, so that a partial resynchronisation cannot combine its data with
+    /// different data.
+    /// </summary>
     public bool KeepsHistory => MemberState is not null && Kind is not (StartupDataState.OtherFiles or StartupDataState.Replaced);
 
     /// <summary>Compares quorum.json with the loaded files.</summary>

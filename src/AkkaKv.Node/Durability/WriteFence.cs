@@ -65,7 +65,10 @@ internal sealed class WriteFence(IClock clock)
         set => Volatile.Write(ref _clusterId, value);
     }
 
-    /// <summary>The master's lease and term, saved when the lease actor stops. After the node has rejoined the cluster, the new lease actor uses them to continue with the same epoch.</summary>
+    /// <summary>
+    /// The master's lease and term, saved when the lease actor stops. After the node has rejoined the cluster, the new lease actor uses them to continue with
+    /// the same epoch.
+    /// </summary>
     public (int Term, WriteLease? Lease) KeptLease { get; set; }
 
     /// <summary>How many sentinels currently grant the lease, for INFO.</summary>

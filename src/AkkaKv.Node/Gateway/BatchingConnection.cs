@@ -66,7 +66,8 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         var status = _parser.Parse(Buffer, InputStart, InputEnd, Batch, out var consumed);
         InputStart = consumed;
 
-        // If a request exceeds the size limit for unauthenticated clients, it is parsed again after this batch has run. Even an empty batch may log the client in.
+        // If a request exceeds the size limit for unauthenticated clients, it is parsed again after this batch has run. Even an empty batch may log the client
+        // in.
         HasInputLeft = status == ParseStatus.Error && _parser.IsErrorOfUnauthenticated && (Batch.Count > 0 || (_isFirstBatch && CertifiedNames.Count > 0));
         ProtocolError = status == ParseStatus.Error && !HasInputLeft ? _parser.ErrorMessage : null;
         if (Batch.Count == 0 && ProtocolError is null && !HasInputLeft)

@@ -69,7 +69,10 @@ public sealed class BusyScriptResponder(IClock clock)
         }
     }
 
-    /// <summary>Whether the session has a reply, such as to a blocking pop, that was produced in the same keyspace message as the running script and must wait for durability. That message's writes reach the disk and the replicas only after the message has been handled, so the client must wait until then.</summary>
+    /// <summary>
+    /// Whether the session has a reply, such as to a blocking pop, that was produced in the same keyspace message as the running script and must wait for
+    /// durability. That message's writes reach the disk and the replicas only after the message has been handled, so the client must wait until then.
+    /// </summary>
     private static bool HasUnsafeOutput(ClientSession session, KeyspaceWorkContext turn) =>
         session.Output.Length > 0
             && (turn.Commits.Quorum is { HoldsReplies: true } || (turn.Commits.Stream is { } stream && stream.HoldsReplies(isAfterWrite: true)));

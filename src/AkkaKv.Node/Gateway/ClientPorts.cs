@@ -46,7 +46,10 @@ internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inFor
         return new PortsOpened(_tcp?.EndPoints[0]);
     }
 
-    /// <summary>Logs the "ready" line that scripts and containers wait for. The ports are already open before this line is logged, and clients get LOADING errors until then.</summary>
+    /// <summary>
+    /// Logs the "ready" line that scripts and containers wait for. The ports are already open before this line is logged, and clients get LOADING errors until
+    /// then.
+    /// </summary>
     public void AnnounceReady()
     {
         foreach (var endPoint in _tcp?.EndPoints ?? [])

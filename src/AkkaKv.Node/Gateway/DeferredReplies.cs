@@ -2,7 +2,10 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>Holds the connections whose replies are ready but deferred until the whole <see cref="RequestBatchGroup"/> has run. Deferred replies are flushed before any other client output and before the engine closes a connection, so that they go out in execution order. Used by the keyspace actor.</summary>
+/// <summary>
+/// Holds the connections whose replies are ready but deferred until the whole <see cref="RequestBatchGroup"/> has run. Deferred replies are flushed before any
+/// other client output and before the engine closes a connection, so that they go out in execution order. Used by the keyspace actor.
+/// </summary>
 internal sealed class DeferredReplies
 {
     /// <summary>The most output that is deferred. Longer output is sent at once, while it is still in the CPU caches.</summary>

@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Node.Gateway;
 
 /// <summary>Decides how a client learns that the outcome of its writes is unknown: by an error, or by a disconnect.</summary>
-/// <remarks>Client libraries resend their requests after a disconnect, so a request batch that must not run twice always gets errors. If the batch is safe to repeat, the client is disconnected instead after EXEC or a blocking command (job workers exit on such an error), or when its connection is about to end anyway.</remarks>
+/// <remarks>
+/// Client libraries resend their requests after a disconnect, so a request batch that must not run twice always gets errors. If the batch is safe to repeat,
+/// the client is disconnected instead after EXEC or a blocking command (job workers exit on such an error), or when its connection is about to end anyway.
+/// </remarks>
 internal static class UnknownOutcomePolicy
 {
     private const string LeaseEnded = "UNKNOWNOUTCOME The command was executed, but this master's lease ended before it could answer";

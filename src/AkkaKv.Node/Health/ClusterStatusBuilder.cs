@@ -3,7 +3,10 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Node.Health;
 
-/// <summary>Evaluates the reports of the nodes and sentinels into the cluster status shown by the status page, the metrics and <c>akkakv status</c>. The worst problem determines the health level, and missing information counts as a problem.</summary>
+/// <summary>
+/// Evaluates the reports of the nodes and sentinels into the cluster status shown by the status page, the metrics and <c>akkakv status</c>. The worst problem
+/// determines the health level, and missing information counts as a problem.
+/// </summary>
 internal static class ClusterStatusBuilder
 {
     public static ClusterStatus Of(HealthCheckInput facts)

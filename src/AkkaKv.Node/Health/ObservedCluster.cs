@@ -5,7 +5,10 @@ namespace AkkaKv.Node.Health;
 /// <summary>The views of all sentinels, merged into one.</summary>
 internal sealed class ObservedCluster
 {
-    /// <summary>How long another sentinel may be silent and still count as up: twice the longest interval between hello messages. The <c>down-after</c> setting may be much longer.</summary>
+    /// <summary>
+    /// How long another sentinel may be silent and still count as up: twice the longest interval between hello messages. The <c>down-after</c> setting may be
+    /// much longer.
+    /// </summary>
     private const long PeerSilenceMaxMs = 4_000;
 
     public ObservedCluster(HealthCheckInput facts)
@@ -48,7 +51,10 @@ internal sealed class ObservedCluster
 
     private static string KeyOf(PeerOutlook peer) => peer.Id ?? peer.Address;
 
-    /// <summary>Chooses which sentinel's view of a shard to report. Among the views with the newest master it takes the median by health (of two views, the worse), so that one isolated sentinel does not make the shard look dead.</summary>
+    /// <summary>
+    /// Chooses which sentinel's view of a shard to report. Among the views with the newest master it takes the median by health (of two views, the worse), so
+    /// that one isolated sentinel does not make the shard look dead.
+    /// </summary>
     private ObservedShard Choose(IEnumerable<MasterOutlook> views)
     {
         var ranked = views.GroupBy(view => view.Epoch).MaxBy(group => group.Key)!.Select(view => new ObservedShard(view))

@@ -13,7 +13,10 @@ internal sealed class ObservedNode
     /// </summary>
     private const long InfoAgeMaxMs = 5_000;
 
-    /// <summary>A node that is marked as down still counts as responsive if its last INFO reply is no older than this. Examples are a deposed master, or a master with a failing disk.</summary>
+    /// <summary>
+    /// A node that is marked as down still counts as responsive if its last INFO reply is no older than this. Examples are a deposed master, or a master with a
+    /// failing disk.
+    /// </summary>
     private const long JustHeardMs = 1_000;
 
     private static readonly InfoLines Nothing = new("");

@@ -23,7 +23,11 @@ internal sealed class ClusterRecordFile(IDisk disk, string directory)
     public string FilePath => _file.FilePath;
 
     /// <summary>Reads the cluster record from cluster.json.</summary>
-    /// <param name="membership">The manually created cluster that redis-cli has added this node to, if any. The cluster id is derived from that cluster's random secret, which never changes. A stored record with a different id is stale: it predates the operator's removal of the node's cluster-config-file, which is how a new cluster is formed in Redis.</param>
+    /// <param name="membership">
+    /// The manually created cluster that redis-cli has added this node to, if any. The cluster id is derived from that cluster's random secret, which never
+    /// changes. A stored record with a different id is stale: it predates the operator's removal of the node's cluster-config-file, which is how a new cluster
+    /// is formed in Redis.
+    /// </param>
     /// <exception cref="NodeStartException">The file cluster.json is damaged or cannot be read.</exception>
     public ClusterRecord Read(ClusterMembership? membership)
     {

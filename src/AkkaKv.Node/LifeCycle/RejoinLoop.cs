@@ -1,6 +1,9 @@
 namespace AkkaKv.Node.LifeCycle;
 
-/// <summary>Keeps a node in its cluster. Akka.Cluster never takes a removed member back, so the node joins again with a new actor system. All methods must be called on the node's life cycle work queue.</summary>
+/// <summary>
+/// Keeps a node in its cluster. Akka.Cluster never takes a removed member back, so the node joins again with a new actor system. All methods must be called on
+/// the node's life cycle work queue.
+/// </summary>
 /// <remarks>
 /// Each attempt is one actor system. When it ends, the next attempt begins at once, or after a pause if it failed to start. The keyspace, the router and their
 /// clients live in the local actor system, so rejoining loses no data, replication history or connections.

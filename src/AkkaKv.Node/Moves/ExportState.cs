@@ -22,7 +22,10 @@ internal sealed class ExportState(long startedAt)
     /// <summary>Decides when the slot move is retried, and when it is abandoned.</summary>
     public MoveProgress Progress { get; } = new(startedAt);
 
-    /// <summary>The slot move's outcome, or null while it is undecided. During <see cref="Cancelling"/> it is provisional, because the sentinels may already have completed the move.</summary>
+    /// <summary>
+    /// The slot move's outcome, or null while it is undecided. During <see cref="Cancelling"/> it is provisional, because the sentinels may already have
+    /// completed the move.
+    /// </summary>
     public MoveOutcome? Outcome { get; private set; }
 
     /// <summary>The last problem that the move ran into; empty if there was none.</summary>

@@ -17,7 +17,10 @@ namespace AkkaKv.Node.Moves;
 /// </summary>
 internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveLink link)
 {
-    /// <summary>Two limits on the commands that a slot move's target has not answered yet: one applies while keys are copied, and the other decides when the target counts as caught up.</summary>
+    /// <summary>
+    /// Two limits on the commands that a slot move's target has not answered yet: one applies while keys are copied, and the other decides when the target
+    /// counts as caught up.
+    /// </summary>
     private const long UnansweredMax = 100_000;
     private const long UnansweredMaxAtEnd = 500;
 
@@ -100,7 +103,10 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         Send(request);
     }
 
-    /// <summary>Sends the slot move's target a no-op write. Only a serving master accepts it, and with a quorum its reply proves that a majority has everything sent before. IMPORTSLOTS proves neither, and if the moving slots are empty the target would get no other command.</summary>
+    /// <summary>
+    /// Sends the slot move's target a no-op write. Only a serving master accepts it, and with a quorum its reply proves that a majority has everything sent
+    /// before. IMPORTSLOTS proves neither, and if the moving slots are empty the target would get no other command.
+    /// </summary>
     public void SendProbe() => Send("DEL", _probeKey ??= FindProbeKey());
 
     /// <summary>Sends a request to the slot move's target.</summary>
@@ -240,7 +246,10 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         }
     }
 
-    /// <summary>Sends the search index definitions to the slot move's target. The target applies them only if it owns no slots, in which case it has already dropped its own indexes. They are always sent, so that a target running an earlier release refuses the move instead of taking keys that it would not index.</summary>
+    /// <summary>
+    /// Sends the search index definitions to the slot move's target. The target applies them only if it owns no slots, in which case it has already dropped its
+    /// own indexes. They are always sent, so that a target running an earlier release refuses the move instead of taking keys that it would not index.
+    /// </summary>
     private void SendIndexes()
     {
         var indexes = IndexDefinitionSet.Of(host.Engine.Indexes.GetDefinitionRequests());

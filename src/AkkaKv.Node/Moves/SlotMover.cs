@@ -137,7 +137,9 @@ internal sealed class SlotMover
     public bool Cancel(SlotMove move) =>
         _waiting.RemoveAll(waiting => waiting.Move == move) > 0 || (Current is { } current && current.Move == move && current.Cancel());
 
-    /// <summary>Cancels the move of one slot, unless the sentinels have already been asked to complete it. Any other slots of the same move are restarted as a new move.</summary>
+    /// <summary>
+    /// Cancels the move of one slot, unless the sentinels have already been asked to complete it. Any other slots of the same move are restarted as a new move.
+    /// </summary>
     public void Cancel(int slot)
     {
         if (Current is { } current && current.Move.Has(slot) && current.Cancel())

@@ -19,7 +19,9 @@ internal sealed class SlotTransfer
 {
     private const long FindTargetAgainAfterMs = 100;
 
-    /// <summary>How long before the moving slots change owner the routers are notified, so that they keep a copy of each request until it is answered.</summary>
+    /// <summary>
+    /// How long before the moving slots change owner the routers are notified, so that they keep a copy of each request until it is answered.
+    /// </summary>
     private const long NoticeMs = 400;
 
     private readonly SlotMoveServices _host;

@@ -20,7 +20,10 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
 
     private static readonly ProcessOutlook Nobody = new("", "", "", "");
 
-    /// <summary>The sentinel that this view of the cluster comes from. Its id is empty if that sentinel runs an earlier release, because those send only the positional properties of these records.</summary>
+    /// <summary>
+    /// The sentinel that this view of the cluster comes from. Its id is empty if that sentinel runs an earlier release, because those send only the positional
+    /// properties of these records.
+    /// </summary>
     public ProcessOutlook Self { get; init => field = value ?? Nobody; } = Nobody;
 
     /// <summary>The sentinel's current time.</summary>

@@ -9,7 +9,10 @@ namespace AkkaKv.Node.Outbound;
 /// </summary>
 internal sealed class RespCall : IReplyListener
 {
-    /// <summary>How many times per timeout period the connection's byte counters are checked for activity. A silent peer is therefore detected up to one check interval late.</summary>
+    /// <summary>
+    /// How many times per timeout period the connection's byte counters are checked for activity. A silent peer is therefore detected up to one check interval
+    /// late.
+    /// </summary>
     private const int SilenceChecks = 8;
 
     private readonly Lock _gate = new();

@@ -37,7 +37,10 @@ internal sealed class AddressPrefetch(NodeAnnouncement self, LocalRoleMailboxes 
         machine.Network.PrefetchAddresses([.. Candidates(rejoin.Shards).Select(node => node.Host).Distinct()]);
     }
 
-    /// <summary>In a cluster without shards there is no list of the replicas' client addresses, but a node usually uses the same host name for cluster membership as for clients.</summary>
+    /// <summary>
+    /// In a cluster without shards there is no list of the replicas' client addresses, but a node usually uses the same host name for cluster membership as for
+    /// clients.
+    /// </summary>
     private IEnumerable<HostPort> Candidates(ClusterView view) => view.Shards.Any()
         ? view.Shards.Where(shard => local.Router is not null || shard.Name == self.MasterName).SelectMany(shard => shard.Nodes).Select(node => node.Address)
         : members.With(RoleNames.Data);

@@ -75,7 +75,8 @@ internal sealed class NodeAnnouncer(
             memory.OnAnnouncement(announcement, node, clock.MonotonicMs);
             PublishRecord();
 
-            // The reply to an announcement tells a data node the cluster id, or shows that the node is in the wrong cluster. Sentinels need no reply, because they announce themselves to each other anyway.
+            // The reply to an announcement tells a data node the cluster id, or shows that the node is in the wrong cluster. Sentinels need no reply, because
+            // they announce themselves to each other anyway.
             if (local.Sentinel is not null && !memory.IsPending && !announcement.Roles.Contains(RoleNames.Sentinel)
                 && !ClusterIds.Match(memory.Record.ClusterId, announcement.ClusterId))
             {

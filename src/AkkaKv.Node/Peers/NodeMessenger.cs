@@ -47,7 +47,11 @@ internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, C
         }
     }
 
-    /// <summary>The other sentinels among the cluster members or, if there are none, the seed nodes, which may be sentinels. The fallback matters to a restarted master: it gets its lease from the seed nodes before it is a member again, but cannot serve the slots of an interrupted slot move until a sentinel has cancelled that move.</summary>
+    /// <summary>
+    /// The other sentinels among the cluster members or, if there are none, the seed nodes, which may be sentinels. The fallback matters to a restarted master:
+    /// it gets its lease from the seed nodes before it is a member again, but cannot serve the slots of an interrupted slot move until a sentinel has cancelled
+    /// that move.
+    /// </summary>
     public List<HostPort> FindSentinels() => members.With(RoleNames.Sentinel).Any()
         ? [.. members.With(RoleNames.Sentinel)]
         : [.. links.Seeds.Where(seed => seed != links.Self && !members.Has(seed))];

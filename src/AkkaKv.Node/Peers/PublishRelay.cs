@@ -10,7 +10,9 @@ namespace AkkaKv.Node.Peers;
 /// <param name="links">Provides the mailboxes of the other nodes.</param>
 /// <param name="members">The other nodes of the cluster.</param>
 /// <param name="messenger">Identifies the nodes that belong to other clusters.</param>
-/// <param name="createProbe">Creates a flow control probe for a given byte position in the forwarded pub/sub messages. The receiving node echoes that position.</param>
+/// <param name="createProbe">
+/// Creates a flow control probe for a given byte position in the forwarded pub/sub messages. The receiving node echoes that position.
+/// </param>
 /// <param name="warnOfDrops">Called every second with the number of messages dropped for a node, if any were.</param>
 internal sealed class PublishRelay(
     IClusterLinks links, ClusterNodes members, NodeMessenger messenger, Func<long, object> createProbe, Action<HostPort, long> warnOfDrops)

@@ -59,7 +59,10 @@ internal sealed class NodeDeparture(
         _asker = null;
     }
 
-    /// <summary>Answers another data node that is stopping and cannot get an answer from the sentinels. That node wants to know whether any shard remains that could take its slots.</summary>
+    /// <summary>
+    /// Answers another data node that is stopping and cannot get an answer from the sentinels. That node wants to know whether any shard remains that could
+    /// take its slots.
+    /// </summary>
     public void OnAskedByDataNode(LeavePermissionRequest asked, IMailbox asker)
     {
         if (_wait is null && asked.ShardName != settings.Replication.MasterName)

@@ -75,7 +75,10 @@ internal sealed class AttachedReplicas
     /// <summary>The full resynchronisations that are under way or waited for.</summary>
     public FullSyncCoordinator FullSyncs { get; }
 
-    /// <summary>The full resynchronisations of observers, which are clients that read the replication stream without counting as replicas. They get separate snapshots, so that a slow observer delays no replica.</summary>
+    /// <summary>
+    /// The full resynchronisations of observers, which are clients that read the replication stream without counting as replicas. They get separate snapshots,
+    /// so that a slow observer delays no replica.
+    /// </summary>
     public FullSyncCoordinator ObserverSyncs { get; }
 
     /// <summary>Whether an observer of the replication stream has ever attached.</summary>
@@ -310,7 +313,10 @@ internal sealed class AttachedReplicas
         Wake(observers: false);
     }
 
-    /// <summary>Wakes the senders for observers (stream readers that are not replicas) when due. Observers need the replication stream only at a backup checkpoint, so in between it is sent in large chunks, which spares the master a send after each keyspace message.</summary>
+    /// <summary>
+    /// Wakes the senders for observers (stream readers that are not replicas) when due. Observers need the replication stream only at a backup checkpoint, so
+    /// in between it is sent in large chunks, which spares the master a send after each keyspace message.
+    /// </summary>
     public void WakeObservers()
     {
         _observersWoken = (_history.Offset, Now);
@@ -419,7 +425,10 @@ internal sealed class AttachedReplicas
         return $"{Address(handshake, (IReplicaConnection)session.Host)}:{handshake.ListeningPort}";
     }
 
-    /// <summary>Builds the name of the actor that serves a replica. A link-local IPv6 address contains a percent sign before its zone, which is not allowed in actor names.</summary>
+    /// <summary>
+    /// Builds the name of the actor that serves a replica. A link-local IPv6 address contains a percent sign before its zone, which is not allowed in actor
+    /// names.
+    /// </summary>
     internal static string ActorName(IPEndPoint replica, long number) => $"replica-{replica.Address}:{replica.Port}-{number}".Replace('%', '-');
 
     private static string Address(ReplicaHandshake handshake, IReplicaConnection connection) =>

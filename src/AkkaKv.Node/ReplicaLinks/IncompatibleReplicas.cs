@@ -65,7 +65,10 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
         }
     }
 
-    /// <summary>Returns the kind of resynchronisation chosen from the replica's offset (<paramref name="byHistory"/>), unless the backlog holds a command that the replica does not understand. In that case it returns a full resynchronisation.</summary>
+    /// <summary>
+    /// Returns the kind of resynchronisation chosen from the replica's offset (<paramref name="byHistory"/>), unless the backlog holds a command that the
+    /// replica does not understand. In that case it returns a full resynchronisation.
+    /// </summary>
     public SyncDecision Decide(string replica, Dialect dialect, SyncDecision byHistory) =>
         byHistory.IsContinue && _incidents.TryGetValue((replica, dialect), out var incident) && incident.History == history.Id
             && byHistory.Offset <= incident.StreamEnd
@@ -76,7 +79,8 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     /// <remarks>After NOMASTERLINK Redis and Valkey log the text and try again later. After ERR they would fall back to SYNC.</remarks>
     public string? Refusal(string replica, Dialect dialect, SyncDecision decision)
     {
-        // A replica running an earlier AkkaKv release that has loaded this release's files has a matching offset, but lacks the search indexes. A Redis replica that resyncs partially may be the former master from which the indexes came.
+        // A replica running an earlier AkkaKv release that has loaded this release's files has a matching offset, but lacks the search indexes. A Redis replica
+        // that resyncs partially may be the former master from which the indexes came.
         var lacksIndexes = dialect.Core() == Dialect.Current && context.Engine.Indexes.All.Count > 0;
         if ((decision.IsContinue && !lacksIndexes) || dialect == Dialect.Current)
         {

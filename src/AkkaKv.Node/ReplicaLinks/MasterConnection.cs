@@ -7,7 +7,10 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// The replica's socket to its master. Received bytes stay in the buffer and the link's actor is notified. Receiving resumes only when the actor asks for it,
 /// so the buffer always has exactly one owner.
 /// </summary>
-/// <remarks>The replication link's actor, and with it the keyspace, runs inline on the thread that posts to it. Threads that serve clients may do this for the command stream, but a snapshot is loaded by a worker. Other socket threads carry cluster messages, and must not wait for a long command.</remarks>
+/// <remarks>
+/// The replication link's actor, and with it the keyspace, runs inline on the thread that posts to it. Threads that serve clients may do this for the command
+/// stream, but a snapshot is loaded by a worker. Other socket threads carry cluster messages, and must not wait for a long command.
+/// </remarks>
 internal sealed class MasterConnection : TcpConnection
 {
     private readonly IMailbox _owner;

@@ -3,7 +3,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Handles everything in a node's replication stream other than writes. It appends pings and REPLCONF GETACK, starts a new replication history when the data have diverged, and ends the stream at shutdown. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// Handles everything in a node's replication stream other than writes. It appends pings and REPLCONF GETACK, starts a new replication history when the data
+/// have diverged, and ends the stream at shutdown. Used only inside the keyspace actor.
+/// </summary>
 internal sealed class OutgoingReplicationStream(
     ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, ShardQuorum quorum,
     ReplicationStreamMaintenance upkeep)

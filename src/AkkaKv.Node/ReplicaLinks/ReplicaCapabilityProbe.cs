@@ -8,7 +8,12 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>Determines which commands and data types a replica understands.</summary>
-/// <remarks>AkkaKv and Valkey replicas state their capabilities in the handshake. Redis does not: 7.0 and 7.4 send the same handshake, and so do 8.0 and 8.8. So a Redis replica is probed on its own port with argument-less commands, which it rejects as unknown or as incomplete before it asks for a password. Only the host that has connected is probed, never an address that it has announced. If probing fails, the oldest version with that handshake is assumed, because refusing a replica shows in both servers' logs, while a command that it skips shows in neither.</remarks>
+/// <remarks>
+/// AkkaKv and Valkey replicas state their capabilities in the handshake. Redis does not: 7.0 and 7.4 send the same handshake, and so do 8.0 and 8.8. So a Redis
+/// replica is probed on its own port with argument-less commands, which it rejects as unknown or as incomplete before it asks for a password. Only the host
+/// that has connected is probed, never an address that it has announced. If probing fails, the oldest version with that handshake is assumed, because refusing
+/// a replica shows in both servers' logs, while a command that it skips shows in neither.
+/// </remarks>
 internal static class ReplicaCapabilityProbe
 {
     private const int FirstValkeyWithFieldExpiry = 9;
@@ -40,7 +45,10 @@ internal static class ReplicaCapabilityProbe
         _ => null,
     };
 
-    /// <summary>The commands and data types assumed for a Redis replica that could not be probed. Modules are never assumed, because no Redis version guarantees them. Vector sets are assumed only if the replica is taken to be Redis 8.8.</summary>
+    /// <summary>
+    /// The commands and data types assumed for a Redis replica that could not be probed. Modules are never assumed, because no Redis version guarantees them.
+    /// Vector sets are assumed only if the replica is taken to be Redis 8.8.
+    /// </summary>
     public static Dialect Guess(ReplicaHandshake handshake, bool assumeNewest)
     {
         if (assumeNewest)
@@ -86,7 +94,10 @@ internal static class ReplicaCapabilityProbe
             _ => null,
         };
 
-    /// <summary>Whether the reply to a probe shows that the server has a module's command. A module may validate the argument count itself, in which case the reply is an authentication or role error; Redis gives those only for commands that exist.</summary>
+    /// <summary>
+    /// Whether the reply to a probe shows that the server has a module's command. A module may validate the argument count itself, in which case the reply is
+    /// an authentication or role error; Redis gives those only for commands that exist.
+    /// </summary>
     private static bool KnowsModuleCommand(ReadOnlySpan<byte> reply) => Knows(reply) ?? reply.StartsWith("-"u8);
 
     private static bool? Knows(ReadOnlySpan<byte> reply)

@@ -5,7 +5,9 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>The services of the data node that all parts of replication share.</summary>
-/// <param name="engine">Returns the node's command engine. The engine is constructed after the replication components, so their constructors must not call this.</param>
+/// <param name="engine">
+/// Returns the node's command engine. The engine is constructed after the replication components, so their constructors must not call this.
+/// </param>
 /// <param name="actors">Starts the actors of the replication links.</param>
 /// <param name="machine">The node's clock, disk and network.</param>
 /// <param name="log">The keyspace's log.</param>

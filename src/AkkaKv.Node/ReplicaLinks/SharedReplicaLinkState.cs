@@ -5,7 +5,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>The state of one attached replica, shared by the keyspace and the replica's actor. Only the actor uses the session, and the keyspace releases the replication stream cursor; both use the other members.</summary>
+/// <summary>
+/// The state of one attached replica, shared by the keyspace and the replica's actor. Only the actor uses the session, and the keyspace releases the
+/// replication stream cursor; both use the other members.
+/// </summary>
 internal sealed class SharedReplicaLinkState(long number, IReplicaConnection connection, ReplicaSession session, string endMark, TrafficCounters traffic)
 {
     private int _isAwake;

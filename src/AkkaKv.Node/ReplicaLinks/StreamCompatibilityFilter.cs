@@ -41,7 +41,9 @@ internal sealed class StreamCompatibilityFilter(Dialect dialect)
     private long _length;
     private long _left;
 
-    /// <summary>The key of the first command that the replica cannot understand, at which its replication stream must end; null if no such command was found.</summary>
+    /// <summary>
+    /// The key of the first command that the replica cannot understand, at which its replication stream must end; null if no such command was found.
+    /// </summary>
     public IncompatibleKey? Obstacle { get; private set; }
 
     private ReadOnlySpan<byte> Name => _name.AsSpan(0, _nameLength);

@@ -282,7 +282,10 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
         Perform(outbox);
     }
 
-    /// <summary>Takes the reusable list that collects the actions requested by the replication link's state machine. An action may trigger a nested state machine step, which then gets a separate list.</summary>
+    /// <summary>
+    /// Takes the reusable list that collects the actions requested by the replication link's state machine. An action may trigger a nested state machine step,
+    /// which then gets a separate list.
+    /// </summary>
     private List<UpstreamEffect> TakeOutbox()
     {
         var outbox = _spareOutbox ?? [];

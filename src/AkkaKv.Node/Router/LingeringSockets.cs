@@ -1,6 +1,9 @@
 namespace AkkaKv.Node.Router;
 
-/// <summary>Keeps finished client connections open while a router shuts down, until their last replies have reached the client. Used only inside the router's event loop.</summary>
+/// <summary>
+/// Keeps finished client connections open while a router shuts down, until their last replies have reached the client. Used only inside the router's event
+/// loop.
+/// </summary>
 /// <remarks>
 /// A client whose connection lingers does not know that the connection is ending, and may keep sending. A closed socket would answer with a reset, and drop the
 /// replies still in the kernel's buffer.

@@ -18,7 +18,10 @@ internal sealed record RouterContext(Machine Machine, IMailbox Router, TlsContex
     public ClientIds Ids { get; } = new(Machine.Random);
 }
 
-/// <summary>Hosts one of the router's event loops (<see cref="RouterLoop"/>). The loop's sockets are served by one thread where possible, and a lock protects the loop against calls from timers, TLS and other threads.</summary>
+/// <summary>
+/// Hosts one of the router's event loops (<see cref="RouterLoop"/>). The loop's sockets are served by one thread where possible, and a lock protects the loop
+/// against calls from timers, TLS and other threads.
+/// </summary>
 internal sealed class RouterLoopHost : IRouterHost
 {
     /// <summary>
@@ -48,7 +51,10 @@ internal sealed class RouterLoopHost : IRouterHost
     /// <summary>The router loop. Use it only inside <see cref="Enter"/>, <see cref="Run"/> or <see cref="Ask"/>.</summary>
     public RouterLoop Loop { get; }
 
-    /// <summary>The client connections that stay open during the router's shutdown until their replies are delivered. Like <see cref="Loop"/>, use it only while holding the loop's lock.</summary>
+    /// <summary>
+    /// The client connections that stay open during the router's shutdown until their replies are delivered. Like <see cref="Loop"/>, use it only while holding
+    /// the loop's lock.
+    /// </summary>
     public LingeringSockets Lingering { get; } = new();
 
     /// <summary>Locks the router loop until the result is disposed.</summary>

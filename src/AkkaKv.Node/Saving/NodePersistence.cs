@@ -146,7 +146,10 @@ internal sealed class NodePersistence
     /// node's own files remain. Returns what went wrong, or null; after an error the caller must not destroy the data.
     /// </summary>
     /// <param name="reason">Why the files are kept, as a clause for the log: "the node is about to load the data of ...".</param>
-    /// <param name="keepsAppending">Whether commands that must not reach the preserved copy (deletions, for example) will be appended to the current append-only file. If so, its last incremental file is copied instead of hard-linked.</param>
+    /// <param name="keepsAppending">
+    /// Whether commands that must not reach the preserved copy (deletions, for example) will be appended to the current append-only file. If so, its last
+    /// incremental file is copied instead of hard-linked.
+    /// </param>
     public string? KeepFilesAside(string reason, bool keepsAppending = false)
     {
         try

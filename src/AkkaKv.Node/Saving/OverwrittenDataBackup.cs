@@ -9,7 +9,9 @@ namespace AkkaKv.Node.Saving;
 /// </summary>
 internal static class OverwrittenDataBackup
 {
-    /// <summary>Preserves the node's data files in a separate directory, with a new snapshot if no append-only file has the data. Returns an error text, or null.</summary>
+    /// <summary>
+    /// Preserves the node's data files in a separate directory, with a new snapshot if no append-only file has the data. Returns an error text, or null.
+    /// </summary>
     /// <param name="disk">The node's disk.</param>
     /// <param name="persistence">The node's RDB file.</param>
     /// <param name="aof">The node's append-only file.</param>

@@ -9,7 +9,10 @@ internal sealed class SnapshotBeforeFlush(Machine machine, ILog log)
 {
     private const string Prefix = "before-flush-";
 
-    /// <summary>For this long after an RDB file was preserved, a file of less than half its size does not replace it, so that a second flush does not destroy the copy from the first.</summary>
+    /// <summary>
+    /// For this long after an RDB file was preserved, a file of less than half its size does not replace it, so that a second flush does not destroy the copy
+    /// from the first.
+    /// </summary>
     private const long ProtectedMs = 24 * 60 * 60 * 1000;
 
     private long _keptAtMs = machine.Clock.MonotonicMs;

@@ -215,7 +215,10 @@ internal sealed class MasterMonitorDriver(
         return newest;
     }
 
-    /// <summary>Most inputs keep or postpone the monitor's next deadline, so the timer is reset only for an earlier deadline. A timer that fires early costs one extra call of the monitor, which is cheaper than a new timer per input.</summary>
+    /// <summary>
+    /// Most inputs keep or postpone the monitor's next deadline, so the timer is reset only for an earlier deadline. A timer that fires early costs one extra
+    /// call of the monitor, which is cheaper than a new timer per input.
+    /// </summary>
     private void ScheduleDeadline()
     {
         if (monitor.NextDeadline >= _timerAt)

@@ -7,7 +7,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Coordinates a sentinel's work in a sharded cluster. It passes incoming messages, in dependency order, to the components that agree on the slot map, add and rebalance shards, and assign nodes to shards.</summary>
+/// <summary>
+/// Coordinates a sentinel's work in a sharded cluster. It passes incoming messages, in dependency order, to the components that agree on the slot map, add and
+/// rebalance shards, and assign nodes to shards.
+/// </summary>
 internal sealed class SentinelShards
 {
     private readonly SentinelProfile _profile;

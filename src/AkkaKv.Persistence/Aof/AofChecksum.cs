@@ -46,7 +46,9 @@ public readonly record struct AofChecksum(long Length, uint Crc)
         return line.SequenceEqual(expected[..checksum.Write(expected, offset)]);
     }
 
-    /// <summary>Returns the checksum that the block has after the given bytes are appended to it. The struct's default value is the checksum of an empty block.</summary>
+    /// <summary>
+    /// Returns the checksum that the block has after the given bytes are appended to it. The struct's default value is the checksum of an empty block.
+    /// </summary>
     public AofChecksum With(ReadOnlySpan<byte> bytes)
     {
         var (crc, length) = (~Crc, Length + bytes.Length);

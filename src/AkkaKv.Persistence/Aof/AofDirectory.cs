@@ -9,7 +9,9 @@ public enum AofRewriteKind
     /// <summary>Commands executed during the rewrite go to an increment that is in the manifest.</summary>
     Continued,
 
-    /// <summary>Commands executed during the rewrite go to a file that is in no manifest yet, because loading the existing files would not reproduce the current data.</summary>
+    /// <summary>
+    /// Commands executed during the rewrite go to a file that is in no manifest yet, because loading the existing files would not reproduce the current data.
+    /// </summary>
     Fresh,
 
     /// <summary>Commands executed during the rewrite are not logged, because <c>appendonly</c> is off.</summary>
@@ -72,7 +74,9 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    /// <summary>Deletes the obsolete append-only files (type "history" in the manifest), and the unfinished files that an earlier process left behind.</summary>
+    /// <summary>
+    /// Deletes the obsolete append-only files (type "history" in the manifest), and the unfinished files that an earlier process left behind.
+    /// </summary>
     public void RemoveObsoleteFiles()
     {
         lock (_gate)

@@ -2,7 +2,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>Finds out why the end of an incremental append-only file is unreadable. A killed process leaves a truncated file, whereas only a loss of power or damage leaves zeros.</summary>
+/// <summary>
+/// Finds out why the end of an incremental append-only file is unreadable. A killed process leaves a truncated file, whereas only a loss of power or damage
+/// leaves zeros.
+/// </summary>
 public static class AofTailCheck
 {
     /// <summary>

@@ -4,7 +4,10 @@ namespace AkkaKv.Persistence.Aof;
 /// Schedules automatic rewrites of the append-only file: after it has grown by <c>auto-aof-rewrite-percentage</c> since the last rewrite, and with a delay
 /// after failures. Time is monotonic milliseconds.
 /// </summary>
-/// <remarks>As in Redis 7, a failed rewrite leaves its incremental file behind. The next attempt waits five seconds until there are three such files; then it waits one minute, then two, four and so on up to an hour, so that a rewrite that cannot succeed does not fill the disk with files.</remarks>
+/// <remarks>
+/// As in Redis 7, a failed rewrite leaves its incremental file behind. The next attempt waits five seconds until there are three such files; then it waits one
+/// minute, then two, four and so on up to an hour, so that a rewrite that cannot succeed does not fill the disk with files.
+/// </remarks>
 public sealed class RewriteSchedule
 {
     private const int IncrementsBeforeDelay = 3;

@@ -2,7 +2,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>Recognises a torn write in the last block of an append-only file: after a loss of power, later sectors are present but earlier ones are missing. A disk writes the sectors of an unsynced block in any order, and unwritten sectors read as zeros.</summary>
+/// <summary>
+/// Recognises a torn write in the last block of an append-only file: after a loss of power, later sectors are present but earlier ones are missing. A disk
+/// writes the sectors of an unsynced block in any order, and unwritten sectors read as zeros.
+/// </summary>
 /// <remarks>
 /// With <c>appendfsync always</c> a block is fsynced before the next one is written. So a hole in any block but the last may be in acknowledged writes, and
 /// counts as damage.

@@ -40,7 +40,9 @@ public static class DurableFiles
         }
     }
 
-    /// <summary>Fsyncs a directory, if it exists, and its entry in its parent directory. An earlier process may have ended between a rename and its fsync.</summary>
+    /// <summary>
+    /// Fsyncs a directory, if it exists, and its entry in its parent directory. An earlier process may have ended between a rename and its fsync.
+    /// </summary>
     public static void SyncFoundDirectory(IDisk disk, string path)
     {
         if (!disk.DirectoryExists(path))

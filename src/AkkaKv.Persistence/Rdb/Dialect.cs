@@ -19,7 +19,9 @@ public enum Dialect
     /// <summary>Redis 7.4 and older AkkaKv releases. They support expiring hash fields, but not the idempotent producers and XNACK state of streams.</summary>
     Redis74,
 
-    /// <summary>Redis 7.0 and 7.2, and Valkey before 9. They support neither expiring hash fields nor the idempotent producers and XNACK state of streams.</summary>
+    /// <summary>
+    /// Redis 7.0 and 7.2, and Valkey before 9. They support neither expiring hash fields nor the idempotent producers and XNACK state of streams.
+    /// </summary>
     Redis70,
 
     /// <summary>Valkey 9: like <see cref="Redis74"/>, but with its own format for hashes whose fields expire.</summary>

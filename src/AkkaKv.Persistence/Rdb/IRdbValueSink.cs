@@ -98,10 +98,15 @@ public interface IRdbValueSink
     /// <summary>One of the group's pending entries has no consumer (XNACK). These come after the consumers, in the order of their release.</summary>
     void OnStreamNacked(RdbStreamId id);
 
-    /// <summary>Receives a stream's limits on the ids that it remembers to deduplicate XADD. Called after the consumer groups, and only for RDB types that store these limits.</summary>
+    /// <summary>
+    /// Receives a stream's limits on the ids that it remembers to deduplicate XADD. Called after the consumer groups, and only for RDB types that store these
+    /// limits.
+    /// </summary>
     void OnStreamIdempotencyLimits(ulong durationSeconds, ulong maxSize);
 
-    /// <summary>Receives an id that a stream's producer supplied to deduplicate XADD, and the entry that was added with it. A producer's oldest id comes first.</summary>
+    /// <summary>
+    /// Receives an id that a stream's producer supplied to deduplicate XADD, and the entry that was added with it. A producer's oldest id comes first.
+    /// </summary>
     void OnStreamIdempotentId(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> name, RdbStreamId entryId);
 
     /// <summary>Receives the stream's total counts of idempotent ids recorded and of duplicates detected. Called after the ids.</summary>

@@ -15,7 +15,8 @@ internal sealed class LzfCompressor
     private const int LongestLiteral = 32;
     private const int LongCopyFrom = 9;
 
-    // Maps the hash of three input bytes to the position where they last occurred. Positions count across all calls, so the table need not be cleared: entries below the current input's start are from earlier calls.
+    // Maps the hash of three input bytes to the position where they last occurred. Positions count across all calls, so the table need not be cleared: entries
+    // below the current input's start are from earlier calls.
     private readonly int[] _seen = new int[1 << TableBits];
     private int _base = 1;
 

@@ -38,7 +38,9 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     /// <summary>Keys that had a collection without elements. Old versions of Redis could write them; they are left out, as Redis does.</summary>
     public long EmptyCount { get; private set; }
 
-    /// <summary>Begins to read an RDB value. Most types are read whole; <see cref="TryContinue"/> reads the remaining elements or nodes of the others.</summary>
+    /// <summary>
+    /// Begins to read an RDB value. Most types are read whole; <see cref="TryContinue"/> reads the remaining elements or nodes of the others.
+    /// </summary>
     /// <param name="type">The value's RDB type byte.</param>
     /// <param name="key">The name of the key whose value is read.</param>
     /// <param name="facts">The key's expiry and LRU or LFU data.</param>

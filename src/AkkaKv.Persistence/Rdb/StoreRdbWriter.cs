@@ -24,7 +24,9 @@ public sealed class StoreRdbWriter
     private bool _isInValkeyHash;
 
     /// <summary>Writes the RDB's preamble; <see cref="Continue"/> writes the keys.</summary>
-    /// <param name="snapshot">The snapshot to write. From now on only this RDB writer may read keys from it, but the snapshot's owner still disposes of it.</param>
+    /// <param name="snapshot">
+    /// The snapshot to write. From now on only this RDB writer may read keys from it, but the snapshot's owner still disposes of it.
+    /// </param>
     /// <param name="output">The buffer that receives the RDB.</param>
     /// <param name="preamble">The RDB's fields about the server.</param>
     /// <param name="format">The RDB format options; by default those for a replica.</param>

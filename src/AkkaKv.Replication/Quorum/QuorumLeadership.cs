@@ -27,7 +27,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>How long a master that initialises the shard's quorum, and already has a majority, waits for the remaining members.</summary>
     private const long BootstrapWaitMs = 3_000;
 
-    /// <summary>How long a master that initialises the shard's quorum waits for the sentinels to promote a node that has more data but is not a quorum member yet.</summary>
+    /// <summary>
+    /// How long a master that initialises the shard's quorum waits for the sentinels to promote a node that has more data but is not a quorum member yet.
+    /// </summary>
     private const long NewcomerWaitMs = 15_000;
 
     /// <summary>
@@ -87,7 +89,10 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public long EpochNeeded => !IsMarked && Epoch > 0 && Epoch < EpochMin && IsElected() ? EpochMin : 0;
 
     /// <summary>Whether the previous quorum members are kept, instead of the configured ones, when the shard's quorum is initialised again.</summary>
-    /// <remarks>When the sentinels choose the quorum's members, their list is only the target of the next membership change. The sentinels keep counting the current members, and reserve nodes only for those.</remarks>
+    /// <remarks>
+    /// When the sentinels choose the quorum's members, their list is only the target of the next membership change. The sentinels keep counting the current
+    /// members, and reserve nodes only for those.
+    /// </remarks>
     public bool KeepsMembers { get; init; }
 
     /// <summary>The current members of the quorum.</summary>
@@ -229,7 +234,10 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return member.Position.Offset > own.Offset && !(HasKeys && own.Offset == 0);
     }
 
-    /// <summary>Whether a replica may now get the partial or full resynchronisation that was chosen for it. A master that may lack acknowledged writes never replaces a replica's data.</summary>
+    /// <summary>
+    /// Whether a replica may now get the partial or full resynchronisation that was chosen for it. A master that may lack acknowledged writes never replaces a
+    /// replica's data.
+    /// </summary>
     public bool Admits(ReplicaHandshake handshake, SyncDecision decision) => handshake.Member is null
         ? IsMarked
         : Epoch > 0 && handshake.HeardInEpoch == Epoch && (IsMarked || decision.IsContinue);

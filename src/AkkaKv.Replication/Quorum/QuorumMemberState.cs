@@ -37,7 +37,10 @@ public sealed class QuorumMemberState(string name)
     /// <summary>The node's data position at a replication offset.</summary>
     public DataPosition At(long offset) => new(Epoch, Math.Min(offset, _offsetMax));
 
-    /// <summary>Freezes the replication offset that the node reports when it becomes a master. Bytes appended to its replication stream before it may announce its epoch must not make it appear to have more data.</summary>
+    /// <summary>
+    /// Freezes the replication offset that the node reports when it becomes a master. Bytes appended to its replication stream before it may announce its epoch
+    /// must not make it appear to have more data.
+    /// </summary>
     public void BecomeMaster(long offset) => _offsetMax = offset;
 
     /// <summary>

@@ -147,7 +147,9 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         _writtenOn = connection;
     }
 
-    /// <summary>Whether the connection's master has executed all the client's writes to this shard. After the shard's master has changed, the first call returns false.</summary>
+    /// <summary>
+    /// Whether the connection's master has executed all the client's writes to this shard. After the shard's master has changed, the first call returns false.
+    /// </summary>
     public bool ConfirmHasAllWrites(MasterConnection connection)
     {
         var vouches = !_hasWritesElsewhere && (_writtenOn is null || IsSameMaster(_writtenOn, connection));

@@ -77,7 +77,10 @@ internal sealed class ClientState
 
     public bool HearsRedirectedInvalidations => _subscriptions[0].Contains(InvalidationChannel);
 
-    /// <summary>The connection state (user, protocol, database and CLIENT NO-TOUCH) that other clients must have too in order to share a connection to a master with this client. Null if the client needs dedicated connections.</summary>
+    /// <summary>
+    /// The connection state (user, protocol, database and CLIENT NO-TOUCH) that other clients must have too in order to share a connection to a master with
+    /// this client. Null if the client needs dedicated connections.
+    /// </summary>
     public SharedConnectionIdentity? Identity => _identity ??= User is null || Listens || IsTracking || _settings.ContainsKey("client|import-source") ? null
         : new SharedConnectionIdentity(User, HasPassword, IsResp3, _settings.GetValueOrDefault("select")?.View.Text(1) ?? "0",
             _settings.GetValueOrDefault("client|no-touch")?.View.Is(2, "ON"u8) == true);

@@ -250,7 +250,10 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         return rest[..rest.IndexOf((byte)'\r')];
     }
 
-    /// <summary>Sends the master a connection setup request, and closes the connection if it fails. Otherwise the client's requests would run with the wrong permissions or in the wrong database.</summary>
+    /// <summary>
+    /// Sends the master a connection setup request, and closes the connection if it fails. Otherwise the client's requests would run with the wrong permissions
+    /// or in the wrong database.
+    /// </summary>
     private void Require(OwnedArguments request, int frames = 1, Action<RespValue>? then = null)
     {
         _requiredCount++;

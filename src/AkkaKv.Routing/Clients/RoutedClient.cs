@@ -280,7 +280,9 @@ internal sealed class RoutedClient : RouterEndpoint
         Forget();
     }
 
-    /// <summary>Queues the pipelined requests at the start of the client's input in groups, each of which is routed as one request. Returns their total length in bytes.</summary>
+    /// <summary>
+    /// Queues the pipelined requests at the start of the client's input in groups, each of which is routed as one request. Returns their total length in bytes.
+    /// </summary>
     private int TakeGroups(ReadOnlySpan<byte> input)
     {
         var taken = 0;

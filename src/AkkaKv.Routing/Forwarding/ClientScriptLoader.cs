@@ -51,7 +51,8 @@ internal sealed class ClientScriptLoader(RoutedClient client)
             Scripts.Clear();
         }
 
-        // A request that has no route to a shard was answered by the router, with its own reply or one merged from several shards. When the router itself refuses a request, no master has checked the user's permissions yet.
+        // A request that has no route to a shard was answered by the router, with its own reply or one merged from several shards. When the router itself
+        // refuses a request, no master has checked the user's permissions yet.
         var isUnchecked = request.Lane is null && (request.IsQueued || RouterErrors.IsError(reply));
         if (request.Command.Action != RouterAction.DefineScript || MayBeDenied(reply) || isUnchecked)
         {

@@ -482,7 +482,8 @@ internal sealed class Forwarder
 
         _client.Replies.Fail(request, error);
 
-        // If the client continued after this failed request, its later requests would run as the wrong user, in the wrong database or outside their transaction.
+        // If the client continued after this failed request, its later requests would run as the wrong user, in the wrong database or outside their
+        // transaction.
         var isMulti = request is { Transaction: not null, TransactionOffset: 0 };
         if (isMulti || (request.Transaction is null && (request.Command.Action is RouterAction.Login or RouterAction.Reset or RouterAction.Watch
             || request.Command.Name is "select" or "client|tracking")))

@@ -17,7 +17,10 @@ internal sealed class RequestRecovery(RoutedClient client)
     /// <summary>Retry limit for a read that keeps losing its connection: the read itself may be crashing the masters.</summary>
     private const int TimesLostMax = 3;
 
-    /// <summary>If a master refuses a blocking request only after this long, it must have accepted the request at first. The request's earlier refusals are then no longer counted.</summary>
+    /// <summary>
+    /// If a master refuses a blocking request only after this long, it must have accepted the request at first. The request's earlier refusals are then no
+    /// longer counted.
+    /// </summary>
     private const long AcceptedAfterMs = 500;
 
     private readonly Dictionary<ClientShardRoute, ShardRetryHistory> _lanes = [];

@@ -104,7 +104,10 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public void ExpectHandover() => _handoverUntilMs = loop.NowMs + loop.Limits.HandoverTimeoutMs;
 
-    /// <summary>Returns the connection to the master that clients with the given connection state (user, protocol, database and CLIENT NO-TOUCH) share. It may still be connecting; null if there can be none.</summary>
+    /// <summary>
+    /// Returns the connection to the master that clients with the given connection state (user, protocol, database and CLIENT NO-TOUCH) share. It may still be
+    /// connecting; null if there can be none.
+    /// </summary>
     public SharedConnection? FindShared(SharedConnectionIdentity identity, bool carriesWrites)
     {
         if (_shared.TryGetValue((identity, carriesWrites), out var known) && !(known.State == ConnectionState.Closed && known.IsObsolete))

@@ -3,7 +3,10 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Masters;
 
-/// <summary>The connection state that an ordinary request depends on, such as the user and the selected database. Clients with the same state can share a connection to a master.</summary>
+/// <summary>
+/// The connection state that an ordinary request depends on, such as the user and the selected database. Clients with the same state can share a connection to
+/// a master.
+/// </summary>
 /// <param name="User">The name of the ACL user that the clients are logged in as.</param>
 /// <param name="HasPassword">Whether the login needed a password.</param>
 /// <param name="IsResp3">Whether the clients use RESP3 rather than RESP2.</param>

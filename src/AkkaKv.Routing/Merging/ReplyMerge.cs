@@ -116,7 +116,10 @@ internal static class ReplyMerge
     /// <summary>Whether a shard says that it has executed nothing.</summary>
     private static bool IsRefusal(ByteBuffer reply) => IsError(reply) && !RouterErrors.HidesReply(reply.Span);
 
-    /// <summary>Builds the error for a request that changed data at some shard, or may have. It quotes a shard's error, but omits that error's sentence that nothing was executed.</summary>
+    /// <summary>
+    /// Builds the error for a request that changed data at some shard, or may have. It quotes a shard's error, but omits that error's sentence that nothing was
+    /// executed.
+    /// </summary>
     private static ReadOnlySpan<byte> PartlyExecuted(List<ByteBuffer> replies)
     {
         if (replies.Find(IsRefusal) is not { } refusal)

@@ -21,7 +21,8 @@ internal sealed class RoutedCommand
         MayWrite = Rule.Changes || row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript)
             || (row.Has(CommandFlags.Admin) && !reportsOnly);
 
-        // MIGRATE and scripts never use a connection that clients share. MIGRATE waits for another server, and a long script would delay the BUSY errors that other clients should get.
+        // MIGRATE and scripts never use a connection that clients share. MIGRATE waits for another server, and a long script would delay the BUSY errors that
+        // other clients should get.
         IsPlain = Rule.To is RoutingTarget.Keys or RoutingTarget.SplitKeys
             ? !MayBlock && !row.Has(CommandFlags.RunsScript | CommandFlags.Admin) && Name != "migrate"
             : Name is "ping" or "echo" or "time" or "publish";

@@ -21,7 +21,10 @@ internal sealed class IndexChangeQueueEntry(RoutedClient client)
 
     private DefinitionChangeQueue Line => Loop.Common.Changes;
 
-    /// <summary>Whether the client's request may change search index definitions now. If other clients are ahead of it in the queue, the request is checked again later, or gets an error if the queue does not move.</summary>
+    /// <summary>
+    /// Whether the client's request may change search index definitions now. If other clients are ahead of it in the queue, the request is checked again later,
+    /// or gets an error if the queue does not move.
+    /// </summary>
     public bool TryTake(Request request)
     {
         var isFlush = request.Command.Name is "flushall" or "flushdb";

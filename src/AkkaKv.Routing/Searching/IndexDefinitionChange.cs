@@ -63,7 +63,8 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
         }
         else if (IsComplete)
         {
-            // If the first shard's reply was lost, the other shards' replies show whether the index change was new. With only one shard that cannot be known, so answer OK.
+            // If the first shard's reply was lost, the other shards' replies show whether the index change was new. With only one shard that cannot be known,
+            // so answer OK.
             Client.Replies.Answer(Request, _success ?? (_isInDoubt && _done.Count == 1 ? "+OK\r\n"u8 : _repetition));
         }
         else if (!ListOwners().TrueForAll(_done.Contains))

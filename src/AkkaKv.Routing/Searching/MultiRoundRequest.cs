@@ -18,7 +18,9 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
     /// <summary>Minimum number of attempts, because one slow round may use up the whole retry time.</summary>
     private const int AttemptsMin = 3;
 
-    /// <summary>The pause before a multi-shard request is retried grows by this much with each attempt, because each attempt puts load on all shards again.</summary>
+    /// <summary>
+    /// The pause before a multi-shard request is retried grows by this much with each attempt, because each attempt puts load on all shards again.
+    /// </summary>
     private const long PauseStepMs = 20;
 
     private int _failedAttempts;
@@ -80,7 +82,9 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
         return client.Forwarder.FanOut.AddPart(request, client.Lanes.Of(shard)).Bytes;
     }
 
-    /// <summary>The shards that own hash slots. If no shard owns any, returns the shard that runs the client's keyless commands, so that it replies with the error.</summary>
+    /// <summary>
+    /// The shards that own hash slots. If no shard owns any, returns the shard that runs the client's keyless commands, so that it replies with the error.
+    /// </summary>
     protected List<RoutedShard> ListOwners() => [.. Shards.All.Where(shard => shard.HasSlots).DefaultIfEmpty(client.Lanes.Home!.Shard)];
 
     protected void Continue(long pauseMs = 0)

@@ -44,7 +44,10 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
 
     public void Expression() => Subexpression(0);
 
-    /// <summary>Parses an expression whose operators bind more tightly than <paramref name="limit"/>, by Lua 5.1's precedences. Each operand of <c>..</c> is wrapped in a call that formats numbers as Lua 5.1 does.</summary>
+    /// <summary>
+    /// Parses an expression whose operators bind more tightly than <paramref name="limit"/>, by Lua 5.1's precedences. Each operand of <c>..</c> is wrapped in
+    /// a call that formats numbers as Lua 5.1 does.
+    /// </summary>
     public ParsedExpressionInfo Subexpression(int limit)
     {
         tokens.EnterLevel();
@@ -341,7 +344,9 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
         /// <summary>Whether the expression is a call.</summary>
         public bool IsCall { get; init; }
 
-        /// <summary>Whether the expression is a concatenation (<c>..</c>) whose operands are already wrapped in the call that formats numbers as Lua 5.1 does.</summary>
+        /// <summary>
+        /// Whether the expression is a concatenation (<c>..</c>) whose operands are already wrapped in the call that formats numbers as Lua 5.1 does.
+        /// </summary>
         public bool IsConcatenation { get; init; }
 
         /// <summary>The local variable that the expression starts with.</summary>

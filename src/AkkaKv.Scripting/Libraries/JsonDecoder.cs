@@ -4,7 +4,10 @@ using static AkkaKv.Scripting.Native.LuaNative;
 
 namespace AkkaKv.Scripting.Libraries;
 
-/// <summary>Implements cjson.decode: parses a JSON text and pushes its value onto the Lua stack. It accepts the same input, and gives the same error messages, as lua-cjson 2.1.</summary>
+/// <summary>
+/// Implements cjson.decode: parses a JSON text and pushes its value onto the Lua stack. It accepts the same input, and gives the same error messages, as
+/// lua-cjson 2.1.
+/// </summary>
 internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<byte> text, ByteBuilder scratch)
 {
     /// <summary>The NaN that C parses from "nan". .NET's NaN has the sign bit set, which scripts can see.</summary>

@@ -4,7 +4,10 @@ using static AkkaKv.Scripting.Native.LuaNative;
 
 namespace AkkaKv.Scripting.Libraries;
 
-/// <summary>Implements cmsgpack.unpack, which decodes MessagePack values onto the Lua stack one by one. It allocates only for data that is present, never for an element count that the input merely claims.</summary>
+/// <summary>
+/// Implements cmsgpack.unpack, which decodes MessagePack values onto the Lua stack one by one. It allocates only for data that is present, never for an element
+/// count that the input merely claims.
+/// </summary>
 internal ref struct MessagePackReader(nint state, ReadOnlySpan<byte> bytes)
 {
     private const int DepthMax = 2000;

@@ -201,7 +201,10 @@ internal static unsafe partial class LuaNative
     [SuppressGCTransition]
     public static partial void SetReservedIndex(nint state, int table, long index);
 
-    /// <summary>Sets a table entry like <see cref="RawSet"/>. Use it only if the table already has the key or was created with room for it, so that Lua allocates nothing.</summary>
+    /// <summary>
+    /// Sets a table entry like <see cref="RawSet"/>. Use it only if the table already has the key or was created with room for it, so that Lua allocates
+    /// nothing.
+    /// </summary>
     [LibraryImport(Library, EntryPoint = "lua_rawset")]
     [SuppressGCTransition]
     public static partial void SetReserved(nint state, int table);

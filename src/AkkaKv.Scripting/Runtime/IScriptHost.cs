@@ -11,7 +11,10 @@ public interface IScriptHost
     /// <summary>Whether numbers reach commands in their shortest form, as since Redis 7.2, instead of with 17 digits.</summary>
     bool ShortestDoubles => false;
 
-    /// <summary>Runs a command for a script, and returns its reply in RESP; a refused command gives an error reply. The reply is valid until the next call, and <paramref name="request"/> is not kept.</summary>
+    /// <summary>
+    /// Runs a command for a script, and returns its reply in RESP; a refused command gives an error reply. The reply is valid until the next call, and
+    /// <paramref name="request"/> is not kept.
+    /// </summary>
     ReadOnlySpan<byte> Call(in Arguments request);
 
     /// <summary>Writes to the server's log; level 0 is debug, 3 a warning.</summary>

@@ -11,7 +11,9 @@ namespace AkkaKv.Scripting.Runtime;
 /// </summary>
 internal readonly struct LuaToReply(nint state, ReplyWriter reply, int scriptRespVersion)
 {
-    /// <summary>The maximum nesting depth of Lua tables in a script's reply. Deeper nesting gets the same error text as in Redis, which stops at a similar depth.</summary>
+    /// <summary>
+    /// The maximum nesting depth of Lua tables in a script's reply. Deeper nesting gets the same error text as in Redis, which stops at a similar depth.
+    /// </summary>
     private const int DepthMax = 2000;
 
     /// <summary>Pops the value on top of the Lua stack and writes it as a reply.</summary>

@@ -197,7 +197,9 @@ internal ref struct ReplyToLua(nint state, ReadOnlySpan<byte> reply)
         return true;
     }
 
-    /// <summary>Stores an entry in a Lua table, like <c>t[key] = value</c>. An entry whose key is nil is dropped, because Lua does not allow such a key.</summary>
+    /// <summary>
+    /// Stores an entry in a Lua table, like <c>t[key] = value</c>. An entry whose key is nil is dropped, because Lua does not allow such a key.
+    /// </summary>
     private void SetUnlessNil()
     {
         if (Type(state, -2) == LuaType.Nil)

@@ -51,7 +51,10 @@ public sealed class AggregateRequest : IQueryRequest
     /// <param name="arguments">The arguments of FT.AGGREGATE.</param>
     /// <param name="definition">The definition of the queried index.</param>
     /// <param name="defaultDialect">The dialect to use without DIALECT.</param>
-    /// <param name="cursors">The table of open cursors, to which a query with WITHCURSOR adds its cursor. The cursor's id contains one of the hash slots in <see cref="QueryScope.Slots"/>.</param>
+    /// <param name="cursors">
+    /// The table of open cursors, to which a query with WITHCURSOR adds its cursor. The cursor's id contains one of the hash slots in
+    /// <see cref="QueryScope.Slots"/>.
+    /// </param>
     /// <param name="user">The client's user name; only this user can read the query's cursor.</param>
     /// <exception cref="SearchException">The request is wrong, or has an option that is not supported.</exception>
     public static AggregateRequest Parse(in Arguments arguments, IndexDefinition definition, int defaultDialect, CursorTable cursors, string user)

@@ -8,7 +8,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Documents;
 
-/// <summary>Copies field values out of hashes and JSON documents, in the form that RETURN and LOAD return. An opened key is valid only until the database changes, so it must be opened again after the query yields.</summary>
+/// <summary>
+/// Copies field values out of hashes and JSON documents, in the form that RETURN and LOAD return. An opened key is valid only until the database changes, so it
+/// must be opened again after the query yields.
+/// </summary>
 /// <param name="database">The database that holds the indexed keys.</param>
 /// <param name="definition">The definition of the queried index.</param>
 /// <param name="nowMs">The query's time in Unix milliseconds; expired keys and hash fields are left out.</param>

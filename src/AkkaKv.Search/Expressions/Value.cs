@@ -53,7 +53,10 @@ internal readonly struct Value
 
     public static Value OfText(byte[] array, int start, int length) => new(ValueKind.Text, 0, array, start, length);
 
-    /// <summary>Compares two values for SORTBY. Unlike the comparison operators, this is a total order: values of different kinds are ordered by kind, and NaN is the lowest number.</summary>
+    /// <summary>
+    /// Compares two values for SORTBY. Unlike the comparison operators, this is a total order: values of different kinds are ordered by kind, and NaN is the
+    /// lowest number.
+    /// </summary>
     public static int Compare(in Value left, in Value right)
     {
         if (left.Kind != right.Kind)

@@ -149,7 +149,9 @@ public sealed unsafe class DocumentTable
         }
     }
 
-    /// <summary>Frees up to <paramref name="countMax"/> ids of removed documents that no running query can still refer to. Returns false if there were none.</summary>
+    /// <summary>
+    /// Frees up to <paramref name="countMax"/> ids of removed documents that no running query can still refer to. Returns false if there were none.
+    /// </summary>
     internal bool FreeRetired(int countMax)
     {
         if (_closedBatch == None)
@@ -211,7 +213,10 @@ public sealed unsafe class DocumentTable
         /// <summary>The document id is in a batch that waits to be freed. Its key may have been indexed again since.</summary>
         Waiting,
 
-        /// <summary>The id of a removed document already waits to be freed, but its key was indexed and removed again since, so queries that began later may also refer to the id.</summary>
+        /// <summary>
+        /// The id of a removed document already waits to be freed, but its key was indexed and removed again since, so queries that began later may also refer
+        /// to the id.
+        /// </summary>
         Repeated,
     }
 

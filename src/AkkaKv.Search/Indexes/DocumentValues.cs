@@ -29,7 +29,10 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
     /// <summary>The texts from which terms are made; <see cref="TakeText"/> reads them.</summary>
     public ReadOnlySpan<byte> Texts => new(_texts.Start, _texts.Length);
 
-    /// <summary>Reads and consumes the first entry of <paramref name="texts"/>. Returns false if the entry holds no text, but only records that its field is missing or may expire.</summary>
+    /// <summary>
+    /// Reads and consumes the first entry of <paramref name="texts"/>. Returns false if the entry holds no text, but only records that its field is missing or
+    /// may expire.
+    /// </summary>
     public static bool TakeText(scoped ref ReadOnlySpan<byte> texts, out int field, out ReadOnlySpan<byte> text)
     {
         TextValueHeader head = MemoryMarshal.Read<TextValueHeader>(texts);

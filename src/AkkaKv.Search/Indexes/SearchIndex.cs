@@ -222,7 +222,10 @@ public sealed class SearchIndex : IDisposable
         SetVectors(document, values);
     }
 
-    /// <summary>Builds a document's new index record and updates the inverted index to match. If memory runs out, the inverted index keeps only some of the document's former entries.</summary>
+    /// <summary>
+    /// Builds a document's new index record and updates the inverted index to match. If memory runs out, the inverted index keeps only some of the document's
+    /// former entries.
+    /// </summary>
     private DocumentRecord Reindex(int document, DocumentRecord before, bool hasSameTerms, ulong hash)
     {
         DocumentValues values = _reader.Checker.Values;

@@ -69,7 +69,9 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
         _names[term] += (int)(Postings.Count - before);
     }
 
-    /// <summary>Removes a document from a term's postings, and removes the term if that was its last document. The posting or the term may already be gone.</summary>
+    /// <summary>
+    /// Removes a document from a term's postings, and removes the term if that was its last document. The posting or the term may already be gone.
+    /// </summary>
     public void Remove(int term, int document)
     {
         if (_names.Ids[term] == null)

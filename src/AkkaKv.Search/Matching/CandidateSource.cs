@@ -54,7 +54,8 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
 
     private static IEnumerable<int> ReadAll(DocumentTable documents)
     {
-        // Stop at the highest document id that exists now. Higher ids belong to new documents, and a query that followed them might never end while a client keeps writing.
+        // Stop at the highest document id that exists now. Higher ids belong to new documents, and a query that followed them might never end while a client
+        // keeps writing.
         int end = documents.IdEnd;
         for (int document = documents.Next(0); document >= 0 && document < end; document = documents.Next(document + 1))
         {

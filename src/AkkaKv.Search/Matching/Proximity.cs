@@ -91,7 +91,10 @@ internal sealed class Proximity(MatchContext context)
         return false;
     }
 
-    /// <summary>Looks for words that are close enough by sliding a window over the text, always advancing the earliest word in it. A window with only one word does not count as a match.</summary>
+    /// <summary>
+    /// Looks for words that are close enough by sliding a window over the text, always advancing the earliest word in it. A window with only one word does not
+    /// count as a match.
+    /// </summary>
     private bool IsWithinInAnyOrder(int slop)
     {
         while (true)

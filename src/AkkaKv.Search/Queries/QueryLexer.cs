@@ -33,7 +33,9 @@ internal struct QueryLexer(byte[] text, bool isDialect1)
         return plain.AsSpan(0, length);
     }
 
-    /// <summary>Reads the next token. The end-of-query token gets the offset of the token before it, because Redis reports an incomplete query at that offset.</summary>
+    /// <summary>
+    /// Reads the next token. The end-of-query token gets the offset of the token before it, because Redis reports an incomplete query at that offset.
+    /// </summary>
     public QueryToken Next()
     {
         while (_position < text.Length)

@@ -119,7 +119,9 @@ internal sealed class QueryReader
         ? new($"Invalid numeric value ({SearchErrors.Show(ParameterOf(token))}) for parameter `{SearchErrors.Show(token.Text.Span)}`")
         : Error("Syntax error", token);
 
-    /// <summary>Looks up the schema field that a token names. If the field is unknown or has the wrong type, dialect 1 returns null and later dialects fail the query.</summary>
+    /// <summary>
+    /// Looks up the schema field that a token names. If the field is unknown or has the wrong type, dialect 1 returns null and later dialects fail the query.
+    /// </summary>
     public T? FieldOf<T>(in QueryToken token, string type)
         where T : FieldDefinition
     {

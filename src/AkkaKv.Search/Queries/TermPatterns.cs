@@ -3,7 +3,10 @@ namespace AkkaKv.Search.Queries;
 /// <summary>The rules that patterns of words and of tags share.</summary>
 internal static class TermPatterns
 {
-    /// <summary>Builds the search pattern for a query token whose text is <paramref name="term"/>. Returns null for an empty prefix, suffix or infix, which matches nothing.</summary>
+    /// <summary>
+    /// Builds the search pattern for a query token whose text is <paramref name="term"/>. Returns null for an empty prefix, suffix or infix, which matches
+    /// nothing.
+    /// </summary>
     public static TermPattern? Of(in QueryToken token, byte[] term) => token.Pattern switch
     {
         PatternKind.Wildcard when term.Length > QueryLimits.WildcardLengthMax =>

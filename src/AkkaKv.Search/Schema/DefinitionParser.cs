@@ -31,7 +31,9 @@ public static class DefinitionParser
         return index;
     }
 
-    /// <summary>Parses an FT.ALTER request and returns the definition of <paramref name="index"/> with the change applied. Existing fields keep their numbers.</summary>
+    /// <summary>
+    /// Parses an FT.ALTER request and returns the definition of <paramref name="index"/> with the change applied. Existing fields keep their numbers.
+    /// </summary>
     public static IndexDefinition Alter(IndexDefinition index, in Arguments ftAlter)
     {
         var cursor = new ArgumentCursor(ftAlter, 2);
@@ -44,7 +46,8 @@ public static class DefinitionParser
             : !cursor.Accept("ADD") ? "Unknown action passed to ALTER SCHEMA"
             : cursor.Remaining == 0 ? "No fields provided"
 
-            // Refuse to add a field whose name is an option keyword. The definition is saved as one FT.CREATE, in which the name would be read as an option of the preceding field.
+            // Refuse to add a field whose name is an option keyword. The definition is saved as one FT.CREATE, in which the name would be read as an option of
+            // the preceding field.
             : FieldParser.IsAtFlag(cursor) ? $"Cannot add the field `{cursor.Shown}`, whose name is an option"
             : null;
         return problem is null ? AddFields(cursor, index) : throw new SearchException(problem);

@@ -53,7 +53,8 @@ internal static class TermMatcher
         return !pattern[inPattern..].ContainsAnyExcept((byte)'*');
     }
 
-    // Whether two terms are within a given Levenshtein distance. At the first difference it tries a replacement, an insertion and a deletion, so three edits take at most 40 passes.
+    // Whether two terms are within a given Levenshtein distance. At the first difference it tries a replacement, an insertion and a deletion, so three edits
+    // take at most 40 passes.
     private static bool IsWithinEdits(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right, int edits)
     {
         if (edits == 0)

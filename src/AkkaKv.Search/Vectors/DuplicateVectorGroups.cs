@@ -24,10 +24,15 @@ internal sealed unsafe class DuplicateVectorGroups(NativeHeap heap)
 
     public int CountOf(int group) => _groups[group].Nodes.Count;
 
-    /// <summary>Returns the document at a position in a group of identical vectors; negative if there is none. When the index changes, a group member only ever moves to a lower position.</summary>
+    /// <summary>
+    /// Returns the document at a position in a group of identical vectors; negative if there is none. When the index changes, a group member only ever moves to
+    /// a lower position.
+    /// </summary>
     public int DocumentAt(int group, int position) => position < CountOf(group) ? VectorIndex.DocumentOf(_groups[group].Nodes[position]) : -1;
 
-    /// <summary>Creates a group to hold the duplicates of a vector that has no group yet, if the limit on groups allows it or an empty group can be replaced.</summary>
+    /// <summary>
+    /// Creates a group to hold the duplicates of a vector that has no group yet, if the limit on groups allows it or an empty group can be replaced.
+    /// </summary>
     public void Open(ReadOnlySpan<byte> vector)
     {
         if (_groups.Count < GroupsMax)

@@ -210,7 +210,8 @@ internal sealed unsafe class GraphMaintenance
 
             Linker.LinkInNewDirections(_subject, _candidates.AsSpan(_triedCount, 1), int.MaxValue);
 
-            // Each candidate neighbour is compared with the neighbours already chosen, until one rules it out. The chosen neighbours' vectors are already in the processor's cache.
+            // Each candidate neighbour is compared with the neighbours already chosen, until one rules it out. The chosen neighbours' vectors are already in
+            // the processor's cache.
             _budget -= 1 + (_subject->Links(_layer).Count / 8);
         }
 

@@ -10,6 +10,9 @@ internal readonly record struct VectorHit(int Document, double Distance);
 /// <param name="IsExact">Whether the search compares vectors exhaustively instead of using the graph.</param>
 internal sealed record KnnSearchOptions(int Count, Comparison<int> TieOrder, int? EfRuntime = null, bool IsExact = false)
 {
-    /// <summary>The documents that were written since the search began, if the caller tracks them. They are needed because a graph traversal misses a vector that is replaced before the traversal reaches it.</summary>
+    /// <summary>
+    /// The documents that were written since the search began, if the caller tracks them. They are needed because a graph traversal misses a vector that is
+    /// replaced before the traversal reaches it.
+    /// </summary>
     public IEnumerable<int>? Written { get; init; }
 }

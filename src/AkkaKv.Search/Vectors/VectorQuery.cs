@@ -53,7 +53,10 @@ internal sealed unsafe class VectorQuery
     public IEnumerable<WorkStep> Within(double radius, double? epsilon, Func<int, bool>? filter, Func<VectorHit, bool> accept) =>
         new RangeSearch(this, radius, filter, accept).Run(epsilon ?? Index.Field.Epsilon);
 
-    /// <summary>Visits the documents in the groups of identical vectors (<see cref="VectorIndex.Copies"/>) that are within a maximum distance of the query. That maximum may shrink during the enumeration.</summary>
+    /// <summary>
+    /// Visits the documents in the groups of identical vectors (<see cref="VectorIndex.Copies"/>) that are within a maximum distance of the query. That maximum
+    /// may shrink during the enumeration.
+    /// </summary>
     public IEnumerable<int> CopiesWithin(Func<double> distanceMax)
     {
         var copies = Index.Copies;

@@ -94,7 +94,10 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
         }));
     }
 
-    /// <summary>In a shard with quorum writes, a replica's link stays down until its master has verified that it holds every acknowledged write. Until then, the link's state does not show whether that master holds a write lease.</summary>
+    /// <summary>
+    /// In a shard with quorum writes, a replica's link stays down until its master has verified that it holds every acknowledged write. Until then, the link's
+    /// state does not show whether that master holds a write lease.
+    /// </summary>
     private bool IsMasterWaitingForAnother => QuorumReplicaSelection.IsNeeded(monitor) && monitor.Master.ReportedRole == InstanceRole.Replica;
 
     /// <summary>Whether a majority is out of reach even with all outstanding votes.</summary>

@@ -72,7 +72,10 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
         }
     }
 
-    /// <summary>Records that another sentinel has won the election in the given epoch. The winner is given time, because it reports no progress until it has promoted a replica.</summary>
+    /// <summary>
+    /// Records that another sentinel has won the election in the given epoch. The winner is given time, because it reports no progress until it has promoted a
+    /// replica.
+    /// </summary>
     public void LostTo(long epoch) =>
         _redisLeader = (epoch, monitor.Now + Math.Min(monitor.Timings.RedisLeaderTimeoutMs, monitor.Settings.FailoverTimeoutMs));
 

@@ -27,7 +27,10 @@ internal static class DataLossPlan
     /// <summary>Whether a node's data date from before a data loss that a user has accepted with SENTINEL ACCEPT-DATA-LOSS.</summary>
     public static bool Covers(MonitorState monitor, QuorumReport report) => monitor.MasterEpoch.Number / GenerationLength > report.Epoch / GenerationLength;
 
-    /// <summary>After a user has accepted a data loss, finds a quorum member that has more data than the master, or may have more once it has loaded its files. Returns null if there is none.</summary>
+    /// <summary>
+    /// After a user has accepted a data loss, finds a quorum member that has more data than the master, or may have more once it has loaded its files. Returns
+    /// null if there is none.
+    /// </summary>
     public static WatchedReplica? FindRival(MonitorState monitor)
     {
         if (monitor.MasterEpoch.IsEstablished || monitor.Master.Quorum is not { IsLoading: false } own || !Covers(monitor, own))

@@ -10,7 +10,10 @@ namespace AkkaKv.Sentinel;
 /// </remarks>
 internal static class QuorumReplicaSelection
 {
-    /// <summary>Whether the shard uses quorum writes, which a majority of its nodes must confirm. Sentinels that lost their state can tell because a data node reports a master epoch.</summary>
+    /// <summary>
+    /// Whether the shard uses quorum writes, which a majority of its nodes must confirm. Sentinels that lost their state can tell because a data node reports a
+    /// master epoch.
+    /// </summary>
     public static bool IsNeeded(MonitorState monitor) =>
         monitor.MasterEpoch.IsEstablished || (Newest(monitor) is { } newest && (monitor.MasterEpoch.Number > 0 || newest.Epoch > 0));
 
@@ -23,7 +26,10 @@ internal static class QuorumReplicaSelection
         .Where(instance => instance.Quorum is not null)
         .MaxBy(instance => AmountOf(instance) is { Epoch: > 0 } amount ? amount : default)?.Quorum;
 
-    /// <summary>The nodes that may re-establish the shard's quorum: those in the most recent member list, and the members that the master knows, since the master waits for any of them that has more data.</summary>
+    /// <summary>
+    /// The nodes that may re-establish the shard's quorum: those in the most recent member list, and the members that the master knows, since the master waits
+    /// for any of them that has more data.
+    /// </summary>
     public static IReadOnlyList<string> BootstrapMembers(MonitorState monitor) =>
         [.. (Newest(monitor)?.Members ?? []).Union(monitor.Master.Quorum?.Members ?? [])];
 

@@ -28,7 +28,10 @@ internal sealed class ReplicaPromotion(MonitorState monitor, FailoverStateMachin
         }
     }
 
-    /// <summary>The deadline of the failover's replica selection phase. Once the wait for the replicas' offsets has ended, it is the end of the wait for the nodes to learn the cluster id.</summary>
+    /// <summary>
+    /// The deadline of the failover's replica selection phase. Once the wait for the replicas' offsets has ended, it is the end of the wait for the nodes to
+    /// learn the cluster id.
+    /// </summary>
     public long SelectionDeadline =>
         failover.StateSince + monitor.Timings.SelectionWaitMs is var end && end > monitor.Now ? end : monitor.Now + monitor.Timings.HandoverPollMs;
 
@@ -192,7 +195,10 @@ internal sealed class ReplicaPromotion(MonitorState monitor, FailoverStateMachin
     /// </summary>
     private bool IsMasterDispensable => monitor.Master.Link.IsSilent && monitor.MasterEpoch.IsEstablished;
 
-    /// <summary>A handover fails if only some of the sentinel, the master and the replica know the cluster id, so a user's request waits while the id is being created or propagated. A master that requests a handover retries by itself.</summary>
+    /// <summary>
+    /// A handover fails if only some of the sentinel, the master and the replica know the cluster id, so a user's request waits while the id is being created
+    /// or propagated. A master that requests a handover retries by itself.
+    /// </summary>
     private bool WaitsForClusterId(WatchedReplica chosen)
     {
         if (!failover.IsCoordinated || failover.IsAskedByMaster || monitor.Master.IsDown || monitor.Now - failover.StateSince >= TimeoutMs)
@@ -222,7 +228,10 @@ internal sealed class ReplicaPromotion(MonitorState monitor, FailoverStateMachin
     /// </summary>
     private bool KnowsMasterProcess() => monitor.Master.Link.InfoAnswerAskedAt >= monitor.Master.Link.UpSince;
 
-    /// <summary>Whether the master process that was told to hand over its role is now a replica, or has exited. If it is still a master, the chosen replica took over before the master's last restart and lacks the writes made since.</summary>
+    /// <summary>
+    /// Whether the master process that was told to hand over its role is now a replica, or has exited. If it is still a master, the chosen replica took over
+    /// before the master's last restart and lacks the writes made since.
+    /// </summary>
     private bool HasMasterGivenUp() =>
         monitor.Master.ReportedRole == InstanceRole.Replica || monitor.Master.IsDown || monitor.Master.RunId != _askedProcess;
 

@@ -105,7 +105,10 @@ internal static class ReplicaSelection
         return order != 0 ? order : string.CompareOrdinal(left.Address.ToString(), right.Address.ToString());
     }
 
-    /// <summary>If two replicas have both become masters, prefer the one that the old master now follows, because it has the old master's data. The other may have taken over before the old master restarted, and lack later writes. Their offsets belong to different histories and cannot be compared.</summary>
+    /// <summary>
+    /// If two replicas have both become masters, prefer the one that the old master now follows, because it has the old master's data. The other may have taken
+    /// over before the old master restarted, and lack later writes. Their offsets belong to different histories and cannot be compared.
+    /// </summary>
     public static int RankOfRole(WatchedMaster master, WatchedReplica replica) =>
         replica.ReportedRole != InstanceRole.Master ? 0 : master.FollowedAddress == replica.Address ? 2 : 1;
 

@@ -121,7 +121,8 @@ internal sealed class LeaseGrantor
             _monitor.HasUnknownLeaseHolder = false;
         }
 
-        // The lease granted to a node other than the master has expired by now. Its record on disk is cleared later than necessary, so that the disk write does not delay a failover.
+        // The lease granted to a node other than the master has expired by now. Its record on disk is cleared later than necessary, so that the disk write does
+        // not delay a failover.
         if (_monitor.PromisedElsewhereSince is { } since && _monitor.Now - since >= _monitor.Timings.LeaseMaxMs)
         {
             _monitor.Persist();

@@ -20,10 +20,16 @@ public sealed record MasterEpoch(long Number, string Holder, bool IsEstablished)
     public MasterEpoch After(LeaseRequest request) =>
         request.Epoch == 0 ? this : new MasterEpoch(request.Epoch, NameOf(request), IsEstablished || request.Establishes);
 
-    /// <summary>Returns the master epoch state after a user has accepted a data loss. The next master then need not prove that it has the acknowledged writes, just like a new shard's first master.</summary>
+    /// <summary>
+    /// Returns the master epoch state after a user has accepted a data loss. The next master then need not prove that it has the acknowledged writes, just like
+    /// a new shard's first master.
+    /// </summary>
     public MasterEpoch AfterLoss() => new(Number + 1, "", IsEstablished: false);
 
-    /// <summary>Merges in the master epoch that another sentinel reports. The flag that the quorum has acknowledged writes stays set under a newer master, even if the reporting sentinel never learned of it; only a data loss that a user accepts clears it.</summary>
+    /// <summary>
+    /// Merges in the master epoch that another sentinel reports. The flag that the quorum has acknowledged writes stays set under a newer master, even if the
+    /// reporting sentinel never learned of it; only a data loss that a user accepts clears it.
+    /// </summary>
     public MasterEpoch After(MasterEpoch heard)
     {
         if (heard.Number > Number)

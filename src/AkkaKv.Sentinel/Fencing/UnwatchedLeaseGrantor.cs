@@ -28,7 +28,8 @@ public sealed class UnwatchedLeaseGrantor(string myId, DeclaredVoters voters)
 
         _promises[request.MasterName] = (request, now + LengthMs);
 
-        // Nothing is persisted for an unwatched master, so report that its quorum has acknowledged writes before: the master must not conclude that the shard is new.
+        // Nothing is persisted for an unwatched master, so report that its quorum has acknowledged writes before: the master must not conclude that the shard
+        // is new.
         return new LeaseGrant(
             request.MasterName, request.RunId, request.Term, request.AskedAt, myId, LengthMs, voters.HasRedisSentinels ? 0 : voters.Majority)
         {

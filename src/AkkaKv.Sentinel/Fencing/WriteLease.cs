@@ -15,7 +15,10 @@ namespace AkkaKv.Sentinel;
 /// <param name="term">Counts how often the process became a master. Each term has its own lease; earlier grants are void.</param>
 /// <param name="address">The master's address.</param>
 /// <param name="now">When the node became the master.</param>
-/// <param name="epoch">The master epoch to request: a number that no earlier master of the shard has had, as far as this node knows. It is 0 if the shard does not use quorum writes.</param>
+/// <param name="epoch">
+/// The master epoch to request: a number that no earlier master of the shard has had, as far as this node knows. It is 0 if the shard does not use quorum
+/// writes.
+/// </param>
 public sealed class WriteLease(string masterName, string runId, int term, HostPort address, long now, long epoch = 0)
 {
     /// <summary>How long writes wait for a lost lease before they are refused.</summary>
@@ -36,7 +39,10 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     /// <summary>The time until which the lease allows writes; in the past while the master has no lease.</summary>
     public long HeldUntil { get; private set; } = long.MinValue;
 
-    /// <summary>The time from which a master without a lease refuses writes instead of delaying them. A lease request must have gone unanswered first, so a process that was paused asks before it refuses.</summary>
+    /// <summary>
+    /// The time from which a master without a lease refuses writes instead of delaying them. A lease request must have gone unanswered first, so a process that
+    /// was paused asks before it refuses.
+    /// </summary>
     public long RefusesFrom { get; private set; } = long.MaxValue;
 
     /// <summary>This master's epoch while it has a lease; see <see cref="MasterEpoch"/>. 0: there is no quorum.</summary>
@@ -48,10 +54,15 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     /// </summary>
     public long SlotMap { get; private set; }
 
-    /// <summary>Whether lease requests ask the sentinels to record that the shard's quorum holds acknowledged writes; see <see cref="LeaseRequest.Establishes"/>.</summary>
+    /// <summary>
+    /// Whether lease requests ask the sentinels to record that the shard's quorum holds acknowledged writes; see <see cref="LeaseRequest.Establishes"/>.
+    /// </summary>
     public bool Establishes { get; set; }
 
-    /// <summary>Whether any sentinel that grants the lease knows that the shard's quorum has acknowledged writes. Once a majority of the sentinels has persisted that fact, at least one granting sentinel always knows it.</summary>
+    /// <summary>
+    /// Whether any sentinel that grants the lease knows that the shard's quorum has acknowledged writes. Once a majority of the sentinels has persisted that
+    /// fact, at least one granting sentinel always knows it.
+    /// </summary>
     public bool IsEstablishedSomewhere(long now) => CountEstablished(now) > 0;
 
     /// <summary>Whether a majority of the sentinels has persisted that the shard's quorum has started to acknowledge writes.</summary>
@@ -120,7 +131,8 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         var end = MajorityExpiry(now);
         if (SlotMap > 0 && now >= HeldUntil && end > now)
         {
-            // Until this first majority of lease grants, another master may have held the lease and changed the slot map, so some grants may report an outdated map version. A majority must therefore grant the lease once more.
+            // Until this first majority of lease grants, another master may have held the lease and changed the slot map, so some grants may report an outdated
+            // map version. A majority must therefore grant the lease once more.
             if (_confirmedFrom is null)
             {
                 _confirmedFrom = _askAt = now + 1;
@@ -152,7 +164,8 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         }
 
         Epoch = taken + 1;
-        // No write is committed in the new epoch yet. Telling the sentinels that the quorum holds acknowledged writes would undo a user's recent acceptance of a data loss.
+        // No write is committed in the new epoch yet. Telling the sentinels that the quorum holds acknowledged writes would undo a user's recent acceptance of
+        // a data loss.
         Establishes = false;
         _grants.Clear();
         _askAt = now;

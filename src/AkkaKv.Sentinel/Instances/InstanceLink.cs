@@ -322,7 +322,10 @@ internal sealed class InstanceLink
         ? Math.Max(since, _stateSince) + Math.Max(1, _monitor.DownTimeout.LimitMs / 2) + 1
         : long.MaxValue;
 
-    /// <summary>Records how long the instance was silent before this reply, as a sample for the adaptive down timeout. A silence during which the instance's process was not running is not recorded.</summary>
+    /// <summary>
+    /// Records how long the instance was silent before this reply, as a sample for the adaptive down timeout. A silence during which the instance's process was
+    /// not running is not recorded.
+    /// </summary>
     private void NoteLateness()
     {
         if (LastOkReplyAt is not null && !IsRefusedAfterLoss && SilentSince is { } since)

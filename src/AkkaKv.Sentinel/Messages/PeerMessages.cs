@@ -73,7 +73,10 @@ public sealed record ReplicaForgotten(string MasterName, string SenderId, HostPo
 /// <summary>A candidate's request for a vote in an election epoch. It includes the epoch of the candidate's master configuration.</summary>
 public sealed record VoteRequest(string MasterName, string SenderId, long Epoch, long ConfigEpoch) : PeerMessage(MasterName, SenderId)
 {
-    /// <summary>Whether the voter may vote without waiting for its lease grant to expire. That is so if a user requested the failover, or if the master reports following another node, which may already hold the lease and may keep it.</summary>
+    /// <summary>
+    /// Whether the voter may vote without waiting for its lease grant to expire. That is so if a user requested the failover, or if the master reports
+    /// following another node, which may already hold the lease and may keep it.
+    /// </summary>
     public bool SparesLease { get; init; }
 }
 

@@ -66,7 +66,9 @@ public sealed record PeerMessageArrived(PeerMessage Message) : SentinelInput;
 /// <param name="Payload">The Redis Sentinel's hello message, as it was published.</param>
 public sealed record RedisHelloArrived(string Payload) : SentinelInput;
 
-/// <summary>A Redis Sentinel's reply to the oldest unanswered SENTINEL IS-MASTER-DOWN-BY-ADDR (<see cref="SentCommandPurpose.Opinion"/>) on a connection.</summary>
+/// <summary>
+/// A Redis Sentinel's reply to the oldest unanswered SENTINEL IS-MASTER-DOWN-BY-ADDR (<see cref="SentCommandPurpose.Opinion"/>) on a connection.
+/// </summary>
 /// <param name="Link">The number of the connection on which the reply arrived.</param>
 /// <param name="IsDown">Whether the other sentinel sees the master down.</param>
 /// <param name="Leader">The candidate that the other sentinel last voted for; empty for none.</param>

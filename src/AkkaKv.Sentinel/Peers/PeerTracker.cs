@@ -246,7 +246,8 @@ internal sealed class PeerTracker(
         }
 
         monitor.Master.IsConfirmed = true;
-        // Write the state to disk only if the master was never elected and the peer that confirms its address is already known. A newly discovered peer causes a write anyway, and an elected master counts as confirmed.
+        // Write the state to disk only if the master was never elected and the peer that confirms its address is already known. A newly discovered peer causes
+        // a write anyway, and an elected master counts as confirmed.
         if (monitor.ConfigEpoch == 0 && monitor.FindPeer(hello.SenderId) is not null)
         {
             monitor.Persist();

@@ -29,7 +29,8 @@ internal static class SentinelHelp
         }
     }
 
-    // SENTINEL CONFIG and SENTINEL FAILOVER each have two syntax forms but only one table entry, so the second form's syntax is stored among the entry's description lines.
+    // SENTINEL CONFIG and SENTINEL FAILOVER each have two syntax forms but only one table entry, so the second form's syntax is stored among the entry's
+    // description lines.
     private static bool IsSyntax(string line) =>
         line.StartsWith("CONFIG GET", StringComparison.Ordinal) || line.StartsWith("FAILOVER ", StringComparison.Ordinal);
 }

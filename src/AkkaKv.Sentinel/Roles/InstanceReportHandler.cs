@@ -144,7 +144,8 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverStateM
 
         switch (instance)
         {
-            // The node at the master's address now belongs to another shard, so the quorum, master and replicas that it reports must not influence this shard's failover.
+            // The node at the master's address now belongs to another shard, so the quorum, master and replicas that it reports must not influence this shard's
+            // failover.
             case WatchedMaster { IsElsewhere: true } former:
                 (former.Quorum, former.FollowedAddress) = (null, null);
                 break;

@@ -18,7 +18,10 @@ internal sealed class BallotBackOff(ulong seed)
     private Ballot _lastSetback = Ballot.None;
     private int _setbacks;
 
-    /// <summary>Lengthens the back-off after a Paxos ballot was refused or answered too late. A ballot without any answer does not count, because waiting longer would only delay the recovery from an outage.</summary>
+    /// <summary>
+    /// Lengthens the back-off after a Paxos ballot was refused or answered too late. A ballot without any answer does not count, because waiting longer would
+    /// only delay the recovery from an outage.
+    /// </summary>
     public void NoteSetback(Ballot ballot)
     {
         if (ballot > _lastSetback)

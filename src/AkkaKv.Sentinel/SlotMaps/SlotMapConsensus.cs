@@ -142,7 +142,8 @@ public sealed class SlotMapConsensus
         }
         else if (IsBehindDataNodes && RestoredOver(_memory.Accepted) is not null)
         {
-            // Wait before opening a ballot to learn the newer slot map. Usually the message that announces that map is only late, and its arrival cancels the ballot.
+            // Wait before opening a ballot to learn the newer slot map. Usually the message that announces that map is only late, and its arrival cancels the
+            // ballot.
             _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _pauses.DrawShort());
         }
     }

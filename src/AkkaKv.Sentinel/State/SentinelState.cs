@@ -15,7 +15,10 @@ public sealed record SentinelState(string MyId, IReadOnlyList<MasterState> Maste
     /// <summary>The sentinel's state in the consensus on the slot map; null without shards.</summary>
     public SlotConsensusState? Slots { get; init; }
 
-    /// <summary>Whether the cluster was created to be restored from a backup, and that restore has not finished. Startup scripts need this flag, because they cannot otherwise tell an emptied cluster from a new one.</summary>
+    /// <summary>
+    /// Whether the cluster was created to be restored from a backup, and that restore has not finished. Startup scripts need this flag, because they cannot
+    /// otherwise tell an emptied cluster from a new one.
+    /// </summary>
     public bool AwaitsRestore { get; init; }
 
     /// <summary>The state of a sentinel that starts for the first time.</summary>

@@ -65,7 +65,13 @@ internal sealed class S3Upload(S3RequestRunner calls, string key) : IUpload
     {
         if (_uploadId is null)
         {
-            var request = new PutObjectRequest { BucketName = calls.Bucket, Key = key, InputStream = S3RequestRunner.AsStream(lastPart), UseChunkEncoding = false };
+            var request = new PutObjectRequest
+            {
+                BucketName = calls.Bucket,
+                Key = key,
+                InputStream = S3RequestRunner.AsStream(lastPart),
+                UseChunkEncoding = false,
+            };
             await calls.RunAsync("write", key, lastPart.Length, stop, (s3, limit) => s3.PutObjectAsync(request, limit));
             return;
         }

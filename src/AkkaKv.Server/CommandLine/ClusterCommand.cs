@@ -13,7 +13,9 @@ namespace AkkaKv.Server.CommandLine;
 /// </summary>
 internal sealed class ClusterCommand
 {
-    /// <summary>The environment variable that holds the password, the same as for redis-cli. A password on the command line would be visible in the process list.</summary>
+    /// <summary>
+    /// The environment variable that holds the password, the same as for redis-cli. A password on the command line would be visible in the process list.
+    /// </summary>
     private const string PasswordVariable = "REDISCLI_AUTH";
 
     private readonly Command _command = new(

@@ -3,7 +3,9 @@ using AkkaKv.Server.Local;
 
 namespace AkkaKv.Server.CommandLine;
 
-/// <summary>The <c>akkakv local</c> command, which runs a whole cluster on this machine. It also runs when <c>akkakv</c> is started without a command.</summary>
+/// <summary>
+/// The <c>akkakv local</c> command, which runs a whole cluster on this machine. It also runs when <c>akkakv</c> is started without a command.
+/// </summary>
 internal static class LocalCommand
 {
     /// <summary>Creates the <c>akkakv local</c> command, and makes it the root command's default action.</summary>

@@ -15,7 +15,10 @@ internal static class RedisProgramCommand
     private static readonly string[] Sentinels = ["redis-sentinel", "valkey-sentinel"];
     private static readonly string[] Programs = ["redis-server", "valkey-server", .. Sentinels];
 
-    /// <summary>Returns the command-line arguments as redis-server or redis-sentinel would get them, with that program's name first. Returns null if the process was not started as one of those programs.</summary>
+    /// <summary>
+    /// Returns the command-line arguments as redis-server or redis-sentinel would get them, with that program's name first. Returns null if the process was not
+    /// started as one of those programs.
+    /// </summary>
     public static string[]? ArgumentsOf(string[] arguments)
     {
         if (arguments is [var first, ..] && Programs.Contains(first))

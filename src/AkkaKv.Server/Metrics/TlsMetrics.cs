@@ -5,7 +5,10 @@ namespace AkkaKv.Server.Metrics;
 /// <summary>The metrics of a process's certificates.</summary>
 internal static class TlsMetrics
 {
-    /// <summary>Writes the certificate metrics, taking the worst value among the TLS reports. <c>akkakv copy</c> has one report for its source and one for its target. A null report means no TLS.</summary>
+    /// <summary>
+    /// Writes the certificate metrics, taking the worst value among the TLS reports. <c>akkakv copy</c> has one report for its source and one for its target. A
+    /// null report means no TLS.
+    /// </summary>
     public static void Write(IReadOnlyList<TlsReport?> reports, PrometheusText text)
     {
         text.Gauge(

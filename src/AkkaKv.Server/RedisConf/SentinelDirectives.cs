@@ -49,7 +49,10 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
     private readonly HashSet<string> _masters = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Master, string Setting), (List<string> Items, RedisDirective First)> _lists = [];
 
-    /// <summary>Processes one directive of a sentinel.conf. Directives about masters are deferred to <see cref="End"/>, because a master may be named before it is declared.</summary>
+    /// <summary>
+    /// Processes one directive of a sentinel.conf. Directives about masters are deferred to <see cref="End"/>, because a master may be named before it is
+    /// declared.
+    /// </summary>
     /// <returns>False if the directive is to be translated as for a data node.</returns>
     public bool Take(RedisDirective directive)
     {

@@ -29,7 +29,9 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     private readonly HashSet<string> _users = new(StringComparer.Ordinal);
     private RedisDirective? _lastSave;
 
-    /// <summary>The last bind directive of the redis.conf, remembered only if it names no address. The next field likewise remembers a directive that sets port 0.</summary>
+    /// <summary>
+    /// The last bind directive of the redis.conf, remembered only if it names no address. The next field likewise remembers a directive that sets port 0.
+    /// </summary>
     private RedisDirective? _emptyBind;
     private RedisDirective? _portless;
 

@@ -15,7 +15,9 @@ public static class RedisConfValues
     /// The users, lines of "user NAME rules" with a character for each byte (<see cref="Commands.Host.NonKeyStateTransfer.GetUserLines"/>). With an
     /// <c>aclfile</c> they are not written.
     /// </param>
-    /// <param name="defaults">The default settings to compare with, which for a node are <see cref="RedisDefaults"/>. If null, a new <see cref="ServerSettings"/> is used.</param>
+    /// <param name="defaults">
+    /// The default settings to compare with, which for a node are <see cref="RedisDefaults"/>. If null, a new <see cref="ServerSettings"/> is used.
+    /// </param>
     public static IReadOnlyList<RedisConfParameter> Of(ServerSettings present, string userLines, ServerSettings? defaults = null)
     {
         defaults ??= new ServerSettings();

@@ -42,7 +42,10 @@ public sealed class ZonePlanner(int nodesPerShard)
     public ShardWithZones? FindShort(ZoneLayout layout) => layout.Shards.FirstOrDefault(shard =>
         shard.Members.Count == nodesPerShard - 1 && shard.Members.Count >= LenderMembersMin && (shard.HasQuorum || Cost(shard, shard.Members[0]) > 0));
 
-    /// <summary>Finds the shortest sequence of zone repair steps that starts with a node that belongs to no shard. Each later step uses the node that the previous step replaced.</summary>
+    /// <summary>
+    /// Finds the shortest sequence of zone repair steps that starts with a node that belongs to no shard. Each later step uses the node that the previous step
+    /// replaced.
+    /// </summary>
     private (ZoneRepairStep First, int Steps)? Replace(ZoneLayout layout)
     {
         var shards = Complete(layout);

@@ -137,7 +137,9 @@ internal static class DocumentComparison
 
     /// <param name="Name">The request's label in the result table.</param>
     /// <param name="Words">The request's text, in the syntax of <see cref="RequestBatch"/>.</param>
-    /// <param name="Keys">The exclusive upper bound of the random numbers inserted into the request. With 0, every request gets a number that was not used before.</param>
+    /// <param name="Keys">
+    /// The exclusive upper bound of the random numbers inserted into the request. With 0, every request gets a number that was not used before.
+    /// </param>
     /// <param name="Preparation">Semicolon-separated commands that run before each measurement of the request.</param>
     private sealed record MeasuredRequest(string Name, string Words, int Keys, string Preparation = "");
 }

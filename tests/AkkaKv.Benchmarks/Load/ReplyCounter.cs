@@ -32,7 +32,8 @@ internal sealed class ReplyCounter
                     throw Refusal(bytes[(at - 1)..]);
                 }
 
-                // The number in a reply's header is used only if it is a length. A minus sign's character code is below the digits', so nil's length comes out negative.
+                // The number in a reply's header is used only if it is a length. A minus sign's character code is below the digits', so nil's length comes out
+                // negative.
                 for (; at < bytes.Length && bytes[at] != '\n'; at++)
                 {
                     if (bytes[at] != '\r')

@@ -22,7 +22,9 @@ internal enum ComparedServerKind
 /// </summary>
 internal sealed class ComparedServer : IDisposable
 {
-    /// <summary>A server that needs more processor time than this for a small request is too slow to measure: one round with deep pipelines would take seconds.</summary>
+    /// <summary>
+    /// A server that needs more processor time than this for a small request is too slow to measure: one round with deep pipelines would take seconds.
+    /// </summary>
     private const double TooSlowMicroseconds = 300;
 
     private const int WarmUpPassesMax = 8;

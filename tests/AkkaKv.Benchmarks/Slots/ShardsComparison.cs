@@ -32,7 +32,10 @@ internal static class ShardsComparison
         /// </summary>
         Masters,
 
-        /// <summary>Requests go directly to the masters, as <c>redis-benchmark --cluster</c> sends them by default: each master gets its own thread and the full number of keys.</summary>
+        /// <summary>
+        /// Requests go directly to the masters, as <c>redis-benchmark --cluster</c> sends them by default: each master gets its own thread and the full number
+        /// of keys.
+        /// </summary>
         MastersByThreads,
     }
 

@@ -3,7 +3,10 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Slots;
 
-/// <summary>Measures moving a quarter of the slots to another master while a client writes to them. Compares three AkkaKv masters with three Redis Cluster masters that use <c>redis-cli --cluster reshard</c>.</summary>
+/// <summary>
+/// Measures moving a quarter of the slots to another master while a client writes to them. Compares three AkkaKv masters with three Redis Cluster masters that
+/// use <c>redis-cli --cluster reshard</c>.
+/// </summary>
 internal static class SlotMoveComparison
 {
     public const int MovingSlots = 4096;

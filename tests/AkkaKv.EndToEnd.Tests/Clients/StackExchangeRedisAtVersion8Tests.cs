@@ -80,7 +80,10 @@ public sealed class StackExchangeRedisAtVersion8Tests
 #pragma warning restore SER012
     }
 
-    /// <summary>Pairs the names of StackExchange.Redis feature flags (<see cref="RedisFeatures"/>) with calls that depend on them. Each call starts with an empty database.</summary>
+    /// <summary>
+    /// Pairs the names of StackExchange.Redis feature flags (<see cref="RedisFeatures"/>) with calls that depend on them. Each call starts with an empty
+    /// database.
+    /// </summary>
     private static (string, Func<bool>)[] UsesOfValues(IDatabase db) =>
     [
         ("SetWithValueCheck", () => db.StringSet("k", "a") && !db.StringSet("k", "b", Hour, ValueCondition.Equal("x"))

@@ -10,7 +10,10 @@ public sealed class CommandGetKeysDifferentialTests
     private const int RequestsPerCommand = 40;
     private const int ArgumentsBeyondMinimumMax = 6;
 
-    /// <summary>The commands that are not compared. For MIGRATE and XREADGROUP, Redis uses a fallback search when the keyword before the keys is the second to last argument. ZRANK and ZREVRANK take more arguments than in Redis 7.0.</summary>
+    /// <summary>
+    /// The commands that are not compared. For MIGRATE and XREADGROUP, Redis uses a fallback search when the keyword before the keys is the second to last
+    /// argument. ZRANK and ZREVRANK take more arguments than in Redis 7.0.
+    /// </summary>
     private static readonly string[] Excluded = ["migrate", "xreadgroup", "zrank", "zrevrank"];
 
     private static readonly string[] Words =

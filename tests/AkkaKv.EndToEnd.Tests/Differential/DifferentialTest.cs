@@ -13,7 +13,9 @@ internal static class DifferentialTest
     /// <summary>The distance between the seeds of two rounds.</summary>
     private const int SeedsPerRound = 10_000;
 
-    /// <summary>The random seeds to test, alternating between RESP2 and RESP3. By default these are 1 and 2; an environment variable can ask for more.</summary>
+    /// <summary>
+    /// The random seeds to test, alternating between RESP2 and RESP3. By default these are 1 and 2; an environment variable can ask for more.
+    /// </summary>
     public static TheoryData<int, int> Seeds
     {
         get

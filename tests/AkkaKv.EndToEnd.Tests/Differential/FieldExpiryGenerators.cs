@@ -47,7 +47,9 @@ internal static class FieldExpiryGenerators
         ? [pool.Word("XX"), pool.Word(pool.Pick("GT", "LT"))]
         : NewerStringGenerators.Maybe(pool, 50, "NX", "XX", "GT", "LT");
 
-    /// <summary>Generates an expiry option. Only absolute times are used, because relative ones depend on each server's clock and cannot be compared exactly.</summary>
+    /// <summary>
+    /// Generates an expiry option. Only absolute times are used, because relative ones depend on each server's clock and cannot be compared exactly.
+    /// </summary>
     private static byte[][] Expiry(ArgumentPool pool, string without) => pool.Random.Next(7) switch
     {
         0 or 1 => [pool.Word("EXAT"), Time(pool, 2_000_000_000)],

@@ -9,7 +9,9 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <summary>Compares the newer commands that inspect a server and its clients, each with the Redis or Valkey server that supports it.</summary>
 public sealed partial class InspectionDifferentialTests
 {
-    /// <summary>The commands that set up each of the other client connections. The connection at index n is named cn, and {n} in a request stands for its client id.</summary>
+    /// <summary>
+    /// The commands that set up each of the other client connections. The connection at index n is named cn, and {n} in a request stands for its client id.
+    /// </summary>
     private static readonly string[] Others =
     [
         "CLIENT SETINFO LIB-NAME one|CLIENT SETINFO LIB-VER 1.0|SELECT 2",

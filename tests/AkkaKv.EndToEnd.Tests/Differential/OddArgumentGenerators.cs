@@ -47,7 +47,9 @@ internal static class OddArgumentGenerators
 
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All = Of(RedisVersion.Redis70, Groups);
 
-    /// <summary>Returns generators that vary the sample requests of the given command groups. Only requests that the given Redis version supports are used.</summary>
+    /// <summary>
+    /// Returns generators that vary the sample requests of the given command groups. Only requests that the given Redis version supports are used.
+    /// </summary>
     public static Func<ArgumentPool, IEnumerable<byte[]>>[] Of(RedisVersion version, params CommandGroup[] groups)
     {
         string[][] requests =

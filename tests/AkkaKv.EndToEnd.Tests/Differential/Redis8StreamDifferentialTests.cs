@@ -17,7 +17,9 @@ public sealed class Redis8StreamDifferentialTests
     private const int DatabasesUsed = 5;
     private const long ToleranceMs = 60_000;
 
-    /// <summary>The XINFO fields that a copy of a stream need not match: neither replication nor RDB type 19 transfers them, or they depend on the radix tree's layout.</summary>
+    /// <summary>
+    /// The XINFO fields that a copy of a stream need not match: neither replication nor RDB type 19 transfers them, or they depend on the radix tree's layout.
+    /// </summary>
     private static readonly string[] NotCopied = ["radix-tree-keys", "radix-tree-nodes", "active-time", "iids-added", "iids-duplicates"];
 
     public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
@@ -80,7 +82,8 @@ public sealed class Redis8StreamDifferentialTests
     {
         ArgumentPool pool = new(new Random(seed), ReferenceServer.Redis88);
         List<Request> requests = [];
-        foreach (RequestStep step in new CommandGenerator(seed, [.. StreamGenerators.All, .. StreamGenerators.Newer], ReferenceServer.Redis88).Steps(CommandsPerRound))
+        foreach (RequestStep step in new CommandGenerator(seed, [.. StreamGenerators.All, .. StreamGenerators.Newer], ReferenceServer.Redis88)
+            .Steps(CommandsPerRound))
         {
             // Skip OBJECT: this test is not about the encodings of other types.
             requests.AddRange(step.Requests.Where(request => request.Name != "OBJECT"));
@@ -158,7 +161,9 @@ public sealed class Redis8StreamDifferentialTests
         }
     }
 
-    /// <summary>Compares the order of entries released by XNACK, and the ids remembered for idempotent XADD. Both are visible only through commands that use them.</summary>
+    /// <summary>
+    /// Compares the order of entries released by XNACK, and the ids remembered for idempotent XADD. Both are visible only through commands that use them.
+    /// </summary>
     private static void CompareClaims(Func<string[], RespValue> expected, Func<string[], RespValue> actual)
     {
         foreach (string key in Streams(expected, actual))

@@ -34,7 +34,8 @@ public sealed class ScriptDifferentialTests
         using RealRedis redis = new(peer);
         DifferentialRun run = new(redis, respVersion, ["GET"]);
 
-        // For servers newer than Redis 7.0, the replication stream is replayed and compared with the data. So skip scripts that turn replication off with REPL_NONE.
+        // For servers newer than Redis 7.0, the replication stream is replayed and compared with the data. So skip scripts that turn replication off with
+        // REPL_NONE.
         IEnumerable<string> scripts = ReadScripts(file)
             .Where(script => peer == ReferenceServer.Redis70 || !script.Contains("REPL_NONE", StringComparison.Ordinal));
         RequestStep[] steps = [.. scripts.Select(script => new RequestStep([Request.Of("EVAL", script, "2", "k1", "k2", "first", "2")]))];

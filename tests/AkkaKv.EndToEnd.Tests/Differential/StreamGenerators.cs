@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Generates random stream commands, and a few commands that overwrite the streams' keys. No command blocks, and no entry id is taken from the clock.</summary>
+/// <summary>
+/// Generates random stream commands, and a few commands that overwrite the streams' keys. No command blocks, and no entry id is taken from the clock.
+/// </summary>
 internal static class StreamGenerators
 {
     private const long FutureMs = 9_000_000_000_000;
@@ -71,7 +73,10 @@ internal static class StreamGenerators
         pool => [pool.Word("XREADGROUP"), pool.Word("GROUP"), Group(pool), Consumer(pool), pool.Word("CLAIM"), Idle(pool), .. Count(pool), .. OneStream(pool)],
     ];
 
-    /// <summary>Generates idempotent XADD commands on separate keys. Those streams' ids lie in the future, so "*" does not depend on the clock and nothing expires. That holds only if the commands are sent unmodified.</summary>
+    /// <summary>
+    /// Generates idempotent XADD commands on separate keys. Those streams' ids lie in the future, so "*" does not depend on the clock and nothing expires. That
+    /// holds only if the commands are sent unmodified.
+    /// </summary>
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Idempotent =
     [
         pool => [Text("XADD"), Text("p"), Text($"{FutureMs}-*"), Text("f"), Text("v")],

@@ -2,7 +2,9 @@ using AkkaKv.Commands;
 
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
-/// <summary>A real Redis or Valkey server that tests compare with. <c>tests/install-peers</c> installs Redis 8.8 and Valkey under the executable names used here.</summary>
+/// <summary>
+/// A real Redis or Valkey server that tests compare with. <c>tests/install-peers</c> installs Redis 8.8 and Valkey under the executable names used here.
+/// </summary>
 /// <param name="Server">The name of the server's executable.</param>
 /// <param name="Cli">The name of the server's command-line client.</param>
 /// <param name="Version">The <c>redis-version</c> setting at which AkkaKv is compared with this server.</param>

@@ -6,7 +6,9 @@ public static class Suites
     /// <summary>The name of the xunit trait that assigns a test to a suite.</summary>
     public const string Name = "Suite";
 
-    /// <summary>The core suite: one test with real processes for each topology, plus all tests that start no process. It needs no third-party program.</summary>
+    /// <summary>
+    /// The core suite: one test with real processes for each topology, plus all tests that start no process. It needs no third-party program.
+    /// </summary>
     public const string Core = "Core";
 
     /// <summary>The suite of slow variants of other tests. <c>.ci/run</c> skips them; the Cake target of the same name runs them.</summary>

@@ -78,7 +78,9 @@ public sealed class ListenTests : IDisposable
         Assert.Contains(group, (await TestProcess.RunAsync("stat", "-c", "%G %g", SocketPath)).Output.Trim().Split(' '));
     }
 
-    /// <summary>Starts a node that listens only on a Unix socket. Its host is 0.0.0.0, so protected mode refuses clients that are not known to be local.</summary>
+    /// <summary>
+    /// Starts a node that listens only on a Unix socket. Its host is 0.0.0.0, so protected mode refuses clients that are not known to be local.
+    /// </summary>
     private TestProcess Start(Dictionary<string, string> environment, string? path = null) => TestProcess.AkkaKv(
         environment, "node", "--set", $"akkakv.data-dir={_directory.FullName}", "--set", "akkakv.gateway.port=0", "--set", "akkakv.gateway.host=0.0.0.0",
         "--set", $"akkakv.gateway.unix-socket={path ?? SocketPath}", "--set", "akkakv.gateway.unix-socket-permissions=600");

@@ -140,7 +140,10 @@ public sealed class FailingDiskStateTests : IDisposable
         Assert.NotEqual(nodes, File.ReadAllText(cluster));
     }
 
-    /// <summary>Makes each disk operation fail in turn. Asserts that the command that saves the file reports an error and leaves the file unchanged, and succeeds once the disk works again.</summary>
+    /// <summary>
+    /// Makes each disk operation fail in turn. Asserts that the command that saves the file reports an error and leaves the file unchanged, and succeeds once
+    /// the disk works again.
+    /// </summary>
     private static async Task AssertReportedAsync(FailingDisk disk, int port, string path, Func<string, string[]> change, string[] save)
     {
         var number = 70_000;

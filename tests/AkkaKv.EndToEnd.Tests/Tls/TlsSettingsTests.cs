@@ -48,7 +48,8 @@ public sealed class TlsSettingsTests : IDisposable
         Assert.Equal("PONG", (await before.CallAsync("PING")).Text);
         Assert.DoesNotContain("secret-of-the-key", (await node.CallAsync("CONFIG", "GET", "*")).Items.Select(item => item.Text));
 
-        // CONFIG SET must refuse each of these certificate files: one that does not match the private key, a missing file, and a file that holds no certificate.
+        // CONFIG SET must refuse each of these certificate files: one that does not match the private key, a missing file, and a file that holds no
+        // certificate.
         foreach (var wrong in (string[])[_authority.Node.CertFile, Path.Combine(_authority.Folder, "missing"), fresh.KeyFile])
         {
             var error = await node.CallAsync("CONFIG", "SET", "timeout", "77", "tls-cert-file", wrong);

@@ -1,6 +1,9 @@
 namespace AkkaKv.Proof.Fuzz;
 
-/// <summary>An endless, seeded sequence of inputs for one fuzz target. It yields the corpus first, and then mutations of corpus inputs, generated inputs and earlier mutations.</summary>
+/// <summary>
+/// An endless, seeded sequence of inputs for one fuzz target. It yields the corpus first, and then mutations of corpus inputs, generated inputs and earlier
+/// mutations.
+/// </summary>
 internal sealed class FuzzInputs(IFuzzTarget target, int seed)
 {
     private const int PoolMax = 512;

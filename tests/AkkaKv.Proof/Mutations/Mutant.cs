@@ -3,7 +3,10 @@ namespace AkkaKv.Proof.Mutations;
 /// <summary>A deliberate bug in the product's source, for mutation testing.</summary>
 /// <param name="Name">A sentence that describes the deliberate bug.</param>
 /// <param name="Tests">The tests that should detect the mutant; null if only random simulations do.</param>
-/// <param name="Worlds">The features that a random simulation needs to detect the mutant, in the syntax of the simulator's <c>--with</c> option. It is empty if none are needed, and null if simulations are not expected to detect the mutant.</param>
+/// <param name="Worlds">
+/// The features that a random simulation needs to detect the mutant, in the syntax of the simulator's <c>--with</c> option. It is empty if none are needed, and
+/// null if simulations are not expected to detect the mutant.
+/// </param>
 /// <param name="Changes">The source edits that introduce the bug.</param>
 internal sealed record Mutant(string Name, TestSelection? Tests, string? Worlds, IReadOnlyList<SourceChange> Changes);
 

@@ -46,7 +46,10 @@ internal sealed class SourceCopy : IDisposable
     /// <summary>The path of a test project's assembly, relative to the repository root.</summary>
     public static string AssemblyOf(string testProject) => $"tests/{testProject}/{Output}/{testProject}.dll";
 
-    /// <summary>Compiles a mutant (a deliberate bug) into a test project's build output, until the returned object is disposed. Only the changed projects are compiled, so a mutant must not change what other projects compile against.</summary>
+    /// <summary>
+    /// Compiles a mutant (a deliberate bug) into a test project's build output, until the returned object is disposed. Only the changed projects are compiled,
+    /// so a mutant must not change what other projects compile against.
+    /// </summary>
     /// <exception cref="InvalidDataException">The mutated source does not compile.</exception>
     public async Task<IDisposable> BuildMutantAsync(Mutant mutant, string testProject)
     {

@@ -71,7 +71,9 @@ internal sealed class ActorThreads(ProcessLifetime life, SimulatedClock clock, S
         _held.Clear();
     }
 
-    /// <summary>Collects actions that Akka requests in a nondeterministic order, and runs them a moment later sorted by name, so that the simulation is reproducible.</summary>
+    /// <summary>
+    /// Collects actions that Akka requests in a nondeterministic order, and runs them a moment later sorted by name, so that the simulation is reproducible.
+    /// </summary>
     public void RunInOrderOfNames(string name, Action step)
     {
         _unordered.Add((name, step));

@@ -27,7 +27,10 @@ internal sealed class SimulatedCluster
     /// <summary>Raised when a member hands an actor message to the simulated network.</summary>
     public event Action<SimulatedMember, object>? Sent;
 
-    /// <summary>Whether any broken network link prevents new members from joining. Akka.Cluster behaves this way, because it admits members only after gossip has converged.</summary>
+    /// <summary>
+    /// Whether any broken network link prevents new members from joining. Akka.Cluster behaves this way, because it admits members only after gossip has
+    /// converged.
+    /// </summary>
     public bool NeedsConvergence { get; init; }
 
     public NetworkFabric Fabric => _fabric;

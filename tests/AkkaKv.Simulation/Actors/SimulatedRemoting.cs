@@ -29,7 +29,10 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
     /// <summary>Creates a reference to an actor in another actor system.</summary>
     /// <param name="address">The address of the remote actor system.</param>
     /// <param name="path">The actor's path below <c>/user</c>.</param>
-    /// <param name="only">The only actor system instance that may receive the messages, as for a reply to a sender. If null, a message goes to whichever system has the address when it is sent.</param>
+    /// <param name="only">
+    /// The only actor system instance that may receive the messages, as for a reply to a sender. If null, a message goes to whichever system has the address
+    /// when it is sent.
+    /// </param>
     public IActorRef Remote(Address address, string path, SimulatedMember? only = null) =>
         _remotes.TryGetValue((address, path, only), out var known) ? known
         : _remotes[(address, path, only)] = new RemoteRef(

@@ -139,7 +139,9 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
         Replay(target, history, 0);
     }
 
-    /// <summary>Moves a range of hash slots to another shard. Moving the first half of a range also moves the marker key that the restore has written into the shard.</summary>
+    /// <summary>
+    /// Moves a range of hash slots to another shard. Moving the first half of a range also moves the marker key that the restore has written into the shard.
+    /// </summary>
     private void MoveRange(SimulationRandom random)
     {
         if (World.Monitoring.Masters.ToArray() is not { Length: > 0 } masters)

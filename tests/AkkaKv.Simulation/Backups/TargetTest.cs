@@ -7,7 +7,10 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-/// <summary>The base class for tests that call a <see cref="ClusterTarget"/>, which writes restored data into a cluster, one step at a time. Faults can then be injected between the calls.</summary>
+/// <summary>
+/// The base class for tests that call a <see cref="ClusterTarget"/>, which writes restored data into a cluster, one step at a time. Faults can then be injected
+/// between the calls.
+/// </summary>
 public abstract class TargetTest(ITestOutputHelper output) : BackupTest(output)
 {
     private protected static CancellationToken Never => CancellationToken.None;

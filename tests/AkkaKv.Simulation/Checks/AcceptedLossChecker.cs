@@ -15,7 +15,10 @@ internal sealed class AcceptedLossChecker(ClusterSimulation world)
 
     private readonly List<(Host Node, List<string> Keys)> _expected = [];
 
-    /// <summary>For each shard that waits for an operator to accept a data loss, records the write-once keys on its most up-to-date node, unless eviction could remove them. Call it before the loss is accepted.</summary>
+    /// <summary>
+    /// For each shard that waits for an operator to accept a data loss, records the write-once keys on its most up-to-date node, unless eviction could remove
+    /// them. Call it before the loss is accepted.
+    /// </summary>
     public void Prepare()
     {
         if (world.Options.MaxMemoryBytes > 0)

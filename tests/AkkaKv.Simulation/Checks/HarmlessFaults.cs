@@ -5,7 +5,10 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Injects only faults that a master should survive, and checks that no failover happens. The master must also keep its write lease, unless the faults slow down the master itself. These faults get their own round, because among other faults one could not tell whether a failover was needed.</summary>
+/// <summary>
+/// Injects only faults that a master should survive, and checks that no failover happens. The master must also keep its write lease, unless the faults slow
+/// down the master itself. These faults get their own round, because among other faults one could not tell whether a failover was needed.
+/// </summary>
 internal sealed class HarmlessFaults(IReadOnlyList<Fault> faults, bool isMasterSlowed)
 {
     private const double Chance = 0.12;

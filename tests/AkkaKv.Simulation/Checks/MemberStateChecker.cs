@@ -13,7 +13,10 @@ namespace AkkaKv.Simulation.Checks;
 /// Checks that a quorum member reports its state truthfully. If it reports no loss, it has every write that it confirmed, undamaged. It distrusts its files
 /// only if a fault has hit them.
 /// </summary>
-/// <remarks>A false state report causes lost writes or a stopped shard only if other nodes fail at the same time, which is rare. This checker therefore inspects the reports themselves, in logs and in network traffic.</remarks>
+/// <remarks>
+/// A false state report causes lost writes or a stopped shard only if other nodes fail at the same time, which is rare. This checker therefore inspects the
+/// reports themselves, in logs and in network traffic.
+/// </remarks>
 internal sealed partial class MemberStateChecker
 {
     /// <summary>A bound on the length of the inspected messages, above that of a replica's handshake.</summary>

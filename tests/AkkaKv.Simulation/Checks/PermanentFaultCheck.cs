@@ -13,7 +13,10 @@ internal sealed class PermanentFaultCheck(Fault fault)
 {
     private const double Chance = 0.3;
 
-    /// <summary>A network link that goes silent is closed after up to 16 s. The master then waits 3 s for its replicas, and the sentinels wait another 3 s, before the failover begins.</summary>
+    /// <summary>
+    /// A network link that goes silent is closed after up to 16 s. The master then waits 3 s for its replicas, and the sentinels wait another 3 s, before the
+    /// failover begins.
+    /// </summary>
     private const long OutageMaxMs = 24_000;
 
     /// <summary>How long the permanent fault lingers: long enough for the cluster membership to remove a node.</summary>

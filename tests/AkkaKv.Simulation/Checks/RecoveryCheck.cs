@@ -5,7 +5,9 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Checks that a cluster recovers by itself after faults. An operator's help is allowed only if several nodes of one shard may have lost data.</summary>
+/// <summary>
+/// Checks that a cluster recovers by itself after faults. An operator's help is allowed only if several nodes of one shard may have lost data.
+/// </summary>
 internal sealed class RecoveryCheck(ClusterSimulation world, DataLossBudget budget)
 {
     public const long DurationMaxMs = 150_000;

@@ -6,7 +6,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Checks the sentinels' protocol by inspecting their messages. While a sentinel keeps its disk, it votes once per epoch and its epochs never decrease. Each epoch has one leader, elected by a majority. Each configuration names one master, and each slot map version has one content.</summary>
+/// <summary>
+/// Checks the sentinels' protocol by inspecting their messages. While a sentinel keeps its disk, it votes once per epoch and its epochs never decrease. Each
+/// epoch has one leader, elected by a majority. Each configuration names one master, and each slot map version has one content.
+/// </summary>
 internal sealed class SentinelChecker
 {
     private readonly ClusterSimulation _world;

@@ -9,7 +9,10 @@ namespace AkkaKv.Simulation.Checks;
 /// <summary>Reads the masters' INFO. No two nodes of a shard hold a lease at the same time, and no two serve in the same epoch of a quorum.</summary>
 internal sealed class SingleWriterChecker
 {
-    /// <summary>The fraction of a node's reported remaining lease time that the checker can rely on. The node's clock may run fast, and its process may be ahead of the simulation's time.</summary>
+    /// <summary>
+    /// The fraction of a node's reported remaining lease time that the checker can rely on. The node's clock may run fast, and its process may be ahead of the
+    /// simulation's time.
+    /// </summary>
     private const double SureShare = 0.9;
     private const long MarginMs = 50;
 

@@ -78,7 +78,9 @@ internal sealed class HostProcess : INodeProcessEnvironment
         }
     }
 
-    /// <summary>Ends the simulated process, so that nothing it does has any further effect. It may be in the middle of an event, so it is cleaned up later.</summary>
+    /// <summary>
+    /// Ends the simulated process, so that nothing it does has any further effect. It may be in the middle of an event, so it is cleaned up later.
+    /// </summary>
     public void End(bool isPowerCut)
     {
         Life.End();

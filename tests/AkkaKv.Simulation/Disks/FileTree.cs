@@ -8,7 +8,10 @@ internal readonly record struct DirectoryEntry(DirectoryInode Directory, string 
     public Inode? Inode => Directory.Entries.GetValueOrDefault(Name);
 }
 
-/// <summary>The directory tree of a simulated disk. A change to it becomes durable when its directory is synced, or by chance at a power cut. Each change becomes durable atomically, and never before an earlier change to the same directory.</summary>
+/// <summary>
+/// The directory tree of a simulated disk. A change to it becomes durable when its directory is synced, or by chance at a power cut. Each change becomes
+/// durable atomically, and never before an earlier change to the same directory.
+/// </summary>
 internal sealed class FileTree
 {
     private readonly DirectoryInode _root = new();
@@ -143,7 +146,10 @@ internal sealed class FileTree
         _journal.Add(change);
     }
 
-    /// <summary>Makes pending directory changes durable: all changes to the given directories, the individually chosen changes, and every earlier change that shares a directory with one of these.</summary>
+    /// <summary>
+    /// Makes pending directory changes durable: all changes to the given directories, the individually chosen changes, and every earlier change that shares a
+    /// directory with one of these.
+    /// </summary>
     private void Commit(HashSet<DirectoryInode> directories, Func<bool> isChosen)
     {
         var committed = new Stack<(DirectoryEntry Entry, Inode? Inode)[]>();

@@ -54,7 +54,10 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
         return _mounts[^1];
     }
 
-    /// <summary>Simulates kill -9 of every process that has mounted the disk: files are closed, locks are released, and the page cache survives. The old mounts then report that no path exists, and all their other calls throw an <see cref="IOException"/>.</summary>
+    /// <summary>
+    /// Simulates kill -9 of every process that has mounted the disk: files are closed, locks are released, and the page cache survives. The old mounts then
+    /// report that no path exists, and all their other calls throw an <see cref="IOException"/>.
+    /// </summary>
     public void Unmount()
     {
         foreach (var mount in _mounts)

@@ -35,7 +35,9 @@ internal sealed class DataLossBudget
     /// <summary>Whether a node may have lost writes, and has not been seen complete since.</summary>
     public bool IsSuspect(Host node) => _suspectUntilMs.ContainsKey(node);
 
-    /// <summary>Returns whether a fault may make one more node lose writes now. If so, the node counts as having lost writes until it is seen with complete data again.</summary>
+    /// <summary>
+    /// Returns whether a fault may make one more node lose writes now. If so, the node counts as having lost writes until it is seen with complete data again.
+    /// </summary>
     /// <param name="node">The node that a fault is about to hit.</param>
     /// <param name="durationMs">For how long the fault can go on causing losses.</param>
     public bool TrySpend(Host node, long durationMs = 0)
@@ -54,7 +56,10 @@ internal sealed class DataLossBudget
         return true;
     }
 
-    /// <summary>Returns whether a majority of the sentinels may lose their disks now. If a shard's majority lost its data too, the cluster would look newly created, which the product does not promise to survive. So after this, only one node at a time may lose data.</summary>
+    /// <summary>
+    /// Returns whether a majority of the sentinels may lose their disks now. If a shard's majority lost its data too, the cluster would look newly created,
+    /// which the product does not promise to survive. So after this, only one node at a time may lose data.
+    /// </summary>
     public bool TryLoseSentinelMajority()
     {
         if (MayNeedOperator || _suspectUntilMs.Count > 0 || !_world.Options.HasQuorum)
@@ -104,7 +109,10 @@ internal sealed class DataLossBudget
         && _world.Hosts.Any(other => other != node && members.Contains(other.Plan.DataAddress)
         && (!other.IsWanted || !_members.GetValueOrDefault(other, []).Contains(node.Plan.DataAddress)));
 
-    /// <summary>A node that was killed during its removal keeps its shard assignment, but has not reported it since. The assignment is therefore read from the node's peers.</summary>
+    /// <summary>
+    /// A node that was killed during its removal keeps its shard assignment, but has not reported it since. The assignment is therefore read from the node's
+    /// peers.
+    /// </summary>
     private IReadOnlyList<string> MembersAround(Host node) =>
         _members.GetValueOrDefault(node)
             ?? _world.Hosts.Select(peer => _members.GetValueOrDefault(peer, [])).FirstOrDefault(members => members.Contains(node.Plan.DataAddress), []);
@@ -115,7 +123,10 @@ internal sealed class DataLossBudget
         _suspectUntilMs[node] = Math.Max(_suspectUntilMs.GetValueOrDefault(node), _world.Queue.NowMs + durationMs);
     }
 
-    /// <summary>Without an append-only file, a node loses its data when its process ends. After a full resynchronisation, a node has no append-only file until it has written a new base file.</summary>
+    /// <summary>
+    /// Without an append-only file, a node loses its data when its process ends. After a full resynchronisation, a node has no append-only file until it has
+    /// written a new base file.
+    /// </summary>
     private void OnEnded(Host host)
     {
         if (!host.HasData || !_world.Options.HasQuorum)

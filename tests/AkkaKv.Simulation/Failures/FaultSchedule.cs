@@ -4,7 +4,10 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Failures;
 
-/// <summary>Decides which faults are injected, and when. Faults come in bursts that hit related hosts, because data loss usually takes a combination of faults. Some faults are triggered by an arbitrary log line, because a process logs when its state changes, and those moments are the most vulnerable.</summary>
+/// <summary>
+/// Decides which faults are injected, and when. Faults come in bursts that hit related hosts, because data loss usually takes a combination of faults. Some
+/// faults are triggered by an arbitrary log line, because a process logs when its state changes, and those moments are the most vulnerable.
+/// </summary>
 internal sealed class FaultSchedule
 {
     private const int TriesMax = 3;

@@ -111,7 +111,9 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
     /// <param name="to">The host that listens.</param>
     /// <param name="port">The port to connect to.</param>
     /// <param name="timeoutUs">The connect timeout in microseconds.</param>
-    /// <param name="done">The callback that receives the established connection. On failure it receives null, and a flag that says whether the connection was refused.</param>
+    /// <param name="done">
+    /// The callback that receives the established connection. On failure it receives null, and a flag that says whether the connection was refused.
+    /// </param>
     public void Connect(string from, string to, int port, long timeoutUs, Action<SimulatedTcpEndpoint?, bool> done)
     {
         const long RepeatUs = 1_000_000;

@@ -16,7 +16,10 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
     /// <summary>Chooses the sockets that throw an <see cref="InjectedDefect"/>.</summary>
     public Func<SimulatedTcpEndpoint, bool> IsDefective { get; set; } = _ => false;
 
-    /// <summary>Whether the simulated socket thread has more events to handle in its current poll. It is usually true during a socket event, so that tests cover both batched and unbatched output.</summary>
+    /// <summary>
+    /// Whether the simulated socket thread has more events to handle in its current poll. It is usually true during a socket event, so that tests cover both
+    /// batched and unbatched output.
+    /// </summary>
     public bool HasEventsLeft => life.IsInSocketEvent && ++_eventQuestions % 6 > 1;
 
     public void Connect(ConnectRequest request, Action<ConnectResult> done)

@@ -24,7 +24,10 @@ internal sealed class Hardware
     /// <summary>Time for which the machine was suspended. Only the lease clock and the time of day count it.</summary>
     public long SuspendedNs { get; set; }
 
-    /// <summary>The processor time charged for each clock read, which is the only CPU cost in the simulation. Time-sliced work reads the clock as it goes, so a large value splits even a small snapshot or slot move into many time slices.</summary>
+    /// <summary>
+    /// The processor time charged for each clock read, which is the only CPU cost in the simulation. Time-sliced work reads the clock as it goes, so a large
+    /// value splits even a small snapshot or slot move into many time slices.
+    /// </summary>
     public long ClockReadingNs { get; set; } = 200;
 
     /// <summary>The longest time until background work, such as a write or an fsync, is done.</summary>

@@ -2,7 +2,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Simulation.Machines;
 
-/// <summary>Supplies constant values for the operating system's information about a process. INFO prints these values, and the length of its reply affects the network simulation.</summary>
+/// <summary>
+/// Supplies constant values for the operating system's information about a process. INFO prints these values, and the length of its reply affects the network
+/// simulation.
+/// </summary>
 /// <param name="kill">Ends the process.</param>
 internal sealed class SimulatedProcessFacts(Action kill) : IProcess
 {

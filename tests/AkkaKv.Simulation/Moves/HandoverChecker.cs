@@ -4,7 +4,10 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>Checks that without quorum replication, a slot move transfers ownership only after a replica of the target has the keys, unless all its replicas are down. The key checkers cannot detect a violation, because they allow any loss without a quorum.</summary>
+/// <summary>
+/// Checks that without quorum replication, a slot move transfers ownership only after a replica of the target has the keys, unless all its replicas are down.
+/// The key checkers cannot detect a violation, because they allow any loss without a quorum.
+/// </summary>
 internal sealed class HandoverChecker
 {
     private readonly ClusterSimulation _world;

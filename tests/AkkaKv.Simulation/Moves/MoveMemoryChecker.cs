@@ -12,7 +12,10 @@ namespace AkkaKv.Simulation.Moves;
 /// </summary>
 internal sealed class MoveMemoryChecker(ClusterSimulation world)
 {
-    /// <summary>How far a slot move may exceed its buffer limit. The buffer also holds one chunk of copied keys, with values of up to 10 MB, and the writes made since the source last checked the limit.</summary>
+    /// <summary>
+    /// How far a slot move may exceed its buffer limit. The buffer also holds one chunk of copied keys, with values of up to 10 MB, and the writes made since
+    /// the source last checked the limit.
+    /// </summary>
     private const long ToleranceBytes = 40 << 20;
 
     /// <summary>The connections on which a peer has reported that it is full and evicts nothing.</summary>

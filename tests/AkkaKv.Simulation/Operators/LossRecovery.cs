@@ -128,7 +128,9 @@ internal sealed class LossRecovery(ClusterSimulation world, ConvergenceChecker c
     private bool HasNoShard(string address) =>
         world.Hosts.Any(host => host.Address == address && (host is { IsWanted: false, Process: null } || world.Monitoring.IsSpare(host)));
 
-    /// <summary>If no node of a shard still has its files, empty nodes can take over its hash slots only after the shard has been removed at every sentinel.</summary>
+    /// <summary>
+    /// If no node of a shard still has its files, empty nodes can take over its hash slots only after the shard has been removed at every sentinel.
+    /// </summary>
     private void RemoveIfEmpty(Host sentinel, string shard) => world.Cli.Ask(sentinel, Topology.SentinelPort, ["SENTINEL", "REPLICAS", shard], replicas =>
     {
         if (replicas is not { IsError: false } || !replicas.Items.All(replica => HasNoShard(replica[3].Text)))

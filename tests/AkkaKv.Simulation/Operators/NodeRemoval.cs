@@ -3,7 +3,10 @@ using AkkaKv.Simulation.Moves;
 
 namespace AkkaKv.Simulation.Operators;
 
-/// <summary>Simulates an operator who permanently removes a node. The node is restarted if it exits without the sentinels' consent (it was killed or gave up waiting), or if a sentinel logs that its hash slots have not moved. A node that refuses to stop because it cannot save stays in the cluster.</summary>
+/// <summary>
+/// Simulates an operator who permanently removes a node. The node is restarted if it exits without the sentinels' consent (it was killed or gave up waiting),
+/// or if a sentinel logs that its hash slots have not moved. A node that refuses to stop because it cannot save stays in the cluster.
+/// </summary>
 internal sealed class NodeRemoval
 {
     private readonly ClusterSimulation _world;

@@ -3,7 +3,10 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Tests which cluster state survives when disks are lost. The cluster has a single sentinel, so it cannot recover state from a peer. The key <c>hello</c> is in hash slot 866.</summary>
+/// <summary>
+/// Tests which cluster state survives when disks are lost. The cluster has a single sentinel, so it cannot recover state from a peer. The key <c>hello</c> is
+/// in hash slot 866.
+/// </summary>
 public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     /// <summary>The time for a change of the cluster's state to reach every node.</summary>

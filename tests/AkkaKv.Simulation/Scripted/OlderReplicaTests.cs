@@ -6,7 +6,9 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Tests a replica that connects with Valkey's handshake. Such a replica acknowledges the master's offset even for commands that it did not understand.</summary>
+/// <summary>
+/// Tests a replica that connects with Valkey's handshake. Such a replica acknowledges the master's offset even for commands that it did not understand.
+/// </summary>
 public sealed class OlderReplicaTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Theory]

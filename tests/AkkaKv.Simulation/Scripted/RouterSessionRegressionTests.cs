@@ -35,7 +35,8 @@ public sealed class RouterSessionRegressionTests(ITestOutputHelper output) : Ses
         OneMaster, ClusterDisturbance.Handovers, upheavals => upheavals.Repeat(100, upheavals.HandOver),
         "0: SUBSCRIBE news", "1: HELLO 3", "0: INCR n | INCR n | CLIENT GETNAME");
 
-    private void Play(ClusterOptions cluster, params string[] turns) => Compare(cluster, ClusterDisturbance.None, _ => { }, [1], (_, _) => SessionStep.Parse(turns));
+    private void Play(ClusterOptions cluster, params string[] turns) =>
+        Compare(cluster, ClusterDisturbance.None, _ => { }, [1], (_, _) => SessionStep.Parse(turns));
 
     /// <summary>Repeats a session's last two pipelines for long enough that cluster disturbances fall between them.</summary>
     private void PlayAgainAndAgain(ClusterOptions cluster, ClusterDisturbance disturbance, Action<ClusterDisturbances> begin, params string[] turns) =>

@@ -4,7 +4,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>A simulated client library that finds a server and reports each request's outcome. It retries only after a MOVED reply. It keeps a connection as long as the server answers, so a direct client stays connected to a replaced master.</summary>
+/// <summary>
+/// A simulated client library that finds a server and reports each request's outcome. It retries only after a MOVED reply. It keeps a connection as long as the
+/// server answers, so a direct client stays connected to a replaced master.
+/// </summary>
 internal sealed class Client
 {
     private const int RedirectsMax = 2;

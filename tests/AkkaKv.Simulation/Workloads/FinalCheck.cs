@@ -2,7 +2,9 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>Reads all workload keys through a router after the clients have stopped. It retries unanswered reads indefinitely, so the caller must limit its time.</summary>
+/// <summary>
+/// Reads all workload keys through a router after the clients have stopped. It retries unanswered reads indefinitely, so the caller must limit its time.
+/// </summary>
 internal sealed class FinalCheck(WorkloadContext context, SimulationRandom random, Action done)
 {
     private const long RetryMs = 200;

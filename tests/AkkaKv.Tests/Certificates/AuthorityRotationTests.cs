@@ -6,7 +6,10 @@ using AkkaKv.Network.Tls;
 
 namespace AkkaKv.Tests.Certificates;
 
-/// <summary>Tests TLS handshakes between two processes while their certificate authority is rotated. Each handshake is repeated, so that TLS session resumption is covered too.</summary>
+/// <summary>
+/// Tests TLS handshakes between two processes while their certificate authority is rotated. Each handshake is repeated, so that TLS session resumption is
+/// covered too.
+/// </summary>
 public sealed class AuthorityRotationTests
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);

@@ -5,7 +5,10 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>Tests the CLUSTER commands at a data node in a three-shard cluster. The node owns hash slots 0 to 5460, which include the keys hello (866) and bar (5061), but not foo (12182).</summary>
+/// <summary>
+/// Tests the CLUSTER commands at a data node in a three-shard cluster. The node owns hash slots 0 to 5460, which include the keys hello (866) and bar (5061),
+/// but not foo (12182).
+/// </summary>
 public sealed class ClusterCommandTests : IDisposable
 {
     private static readonly ShardNode Self = new("10.0.0.1", 7001);

@@ -7,7 +7,10 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>Tests SHUTDOWN SAFE, HOTKEYS and Redis 8's flags in cluster mode. The master under test owns hash slots 0 to 8191, which include the keys hello (866) and bar (5061).</summary>
+/// <summary>
+/// Tests SHUTDOWN SAFE, HOTKEYS and Redis 8's flags in cluster mode. The master under test owns hash slots 0 to 8191, which include the keys hello (866) and
+/// bar (5061).
+/// </summary>
 public sealed class ClusterInspectionTests : IDisposable
 {
     private readonly TestNode _node = new(new ServerSettings { RedisVersion = RedisVersion.Redis88 });

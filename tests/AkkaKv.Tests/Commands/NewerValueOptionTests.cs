@@ -5,7 +5,9 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>Tests the options that Redis 8 and Valkey added to sorted set, geo and bitmap commands, and the replies that depend on <c>redis-version</c>.</summary>
+/// <summary>
+/// Tests the options that Redis 8 and Valkey added to sorted set, geo and bitmap commands, and the replies that depend on <c>redis-version</c>.
+/// </summary>
 public sealed class NewerValueOptionTests
 {
     [Theory]

@@ -4,7 +4,10 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>Tests how long-established commands are replicated when Redis 8 or Valkey would refuse them or execute them differently. The clock is fixed at 1700000000000.</summary>
+/// <summary>
+/// Tests how long-established commands are replicated when Redis 8 or Valkey would refuse them or execute them differently. The clock is fixed at
+/// 1700000000000.
+/// </summary>
 public sealed class PortablePropagationTests : IDisposable
 {
     private const string ExpiringField = "HSET h f 1 g 1;HPEXPIRE h 5 FIELDS 1 f";

@@ -62,7 +62,10 @@ internal sealed record CommandSample(string Row, string Request, ReplyShape Shap
     public IEnumerable<string> Preparation => ["SET s abc", "SET n 5", "SET t x EX 100", .. Before];
 }
 
-/// <summary>A sample request for every supported command. Before each runs, the key <c>s</c> holds "abc", <c>n</c> holds "5", and <c>t</c> holds "x" and expires in 100 seconds.</summary>
+/// <summary>
+/// A sample request for every supported command. Before each runs, the key <c>s</c> holds "abc", <c>n</c> holds "5", and <c>t</c> holds "x" and expires in 100
+/// seconds.
+/// </summary>
 internal static class ServedCommandSamples
 {
     public static readonly CommandSample[] All = [.. ValueSamples.All, .. StreamSamples.All, .. ModuleSamples.All, .. ServerSamples.All, .. ClusterSamples.All];

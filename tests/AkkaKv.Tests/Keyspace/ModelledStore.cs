@@ -3,7 +3,9 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace;
 
-/// <summary>Applies the same operations to a key store and to plain dictionaries, so that they can be compared. The store's allocator detects misuse of freed memory.</summary>
+/// <summary>
+/// Applies the same operations to a key store and to plain dictionaries, so that they can be compared. The store's allocator detects misuse of freed memory.
+/// </summary>
 internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
 {
     private const long HorizonMs = 10_000;

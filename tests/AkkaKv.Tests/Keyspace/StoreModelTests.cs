@@ -1,6 +1,9 @@
 namespace AkkaKv.Tests.Keyspace;
 
-/// <summary>Compares the key store with a plain dictionary under random operations. The allocator poisons freed blocks, and throws on a write after free or a double free.</summary>
+/// <summary>
+/// Compares the key store with a plain dictionary under random operations. The allocator poisons freed blocks, and throws on a write after free or a double
+/// free.
+/// </summary>
 public sealed class StoreModelTests
 {
     [Theory]

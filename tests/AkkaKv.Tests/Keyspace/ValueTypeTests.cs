@@ -112,7 +112,8 @@ public sealed class ValueTypeTests : IDisposable
         // The table of keys may gain or lose a bucket meanwhile.
         const int Bucket = 64;
 
-        // Allow a difference of one allocator page header. The header is attributed to no value if a key's block started the page, and other blocks may keep the page in use after the key has moved.
+        // Allow a difference of one allocator page header. The header is attributed to no value if a key's block started the page, and other blocks may keep
+        // the page in use after the key has moved.
         const int PageHeaders = 2 * SlabPage.HeaderSize;
         Run("SET other 1");
         var before = Database.UsedMemory;

@@ -6,7 +6,9 @@ using AkkaKv.Tests.LifeCycle;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>Tests the liveness probe of the keyspace actor. An idle keyspace is probed every 100 ms instead of every 50 ms, and a stall is still detected after 150 ms.</summary>
+/// <summary>
+/// Tests the liveness probe of the keyspace actor. An idle keyspace is probed every 100 ms instead of every 50 ms, and a stall is still detected after 150 ms.
+/// </summary>
 public sealed class KeyspaceProbeTests : IMailbox, IDisposable
 {
     private readonly TestNode _node = new();

@@ -13,7 +13,9 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>Tests request processing with real connections and a real command engine. The test itself acts as the socket thread and as the keyspace actor's mailbox.</summary>
+/// <summary>
+/// Tests request processing with real connections and a real command engine. The test itself acts as the socket thread and as the keyspace actor's mailbox.
+/// </summary>
 public sealed class RequestRoundTests : IKeyspaceWorkRunner, IDisposable
 {
     private const long LeaseEndMs = 5_000;

@@ -11,7 +11,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>The socket I/O paths under test: that of accepted connections (epoll on Linux) and that of outgoing ones (SocketAsyncEventArgs), each also with TLS or a Unix socket.</summary>
+/// <summary>
+/// The socket I/O paths under test: that of accepted connections (epoll on Linux) and that of outgoing ones (SocketAsyncEventArgs), each also with TLS or a
+/// Unix socket.
+/// </summary>
 public sealed class TcpConnectionTests
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);

@@ -4,7 +4,9 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Protocol;
 
-/// <remarks>The pool of native memory blocks is shared by the whole process, so these tests run alone. A parallel test could otherwise take a released block.</remarks>
+/// <remarks>
+/// The pool of native memory blocks is shared by the whole process, so these tests run alone. A parallel test could otherwise take a released block.
+/// </remarks>
 [Collection(AllocationCollection.Name)]
 public sealed class NativeBlockTests : IDisposable
 {

@@ -5,7 +5,9 @@ namespace AkkaKv.Tests.Protocol;
 
 public sealed class RequestParserTests
 {
-    /// <summary>Feeds <paramref name="input"/> to the request parser in chunks that end at the offsets in <paramref name="ends"/>, and describes the results.</summary>
+    /// <summary>
+    /// Feeds <paramref name="input"/> to the request parser in chunks that end at the offsets in <paramref name="ends"/>, and describes the results.
+    /// </summary>
     private static string Run(byte[] input, int[] ends, bool unauthenticated = false)
     {
         var parser = new RequestParser { Unauthenticated = unauthenticated };

@@ -297,7 +297,10 @@ public sealed class ReplicationScenarioTests
         Same(master, _b);
     }
 
-    /// <summary>Measures how many bytes a replica receives before the command stream begins, when the master has had one write and the replica's reads are not limited in size.</summary>
+    /// <summary>
+    /// Measures how many bytes a replica receives before the command stream begins, when the master has had one write and the replica's reads are not limited
+    /// in size.
+    /// </summary>
     private static long BytesUntilStreaming()
     {
         var (master, replica) = (new TestNode("m"), new TestNode("r"));

@@ -3,7 +3,9 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>Tests which waits and queries a failover skips in a shard with a quorum. Sentinel s1 leads the failover and promotes the node on port 7002.</summary>
+/// <summary>
+/// Tests which waits and queries a failover skips in a shard with a quorum. Sentinel s1 leads the failover and promotes the node on port 7002.
+/// </summary>
 public class FailoverWaitsTests
 {
     private static readonly string[] Members = ["127.0.0.1:7001", "127.0.0.1:7002", "127.0.0.1:7003"];

@@ -2,7 +2,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
 
-/// <summary>Tests when a sentinel orders nodes to move so that a shard spans more zones. One shard's nodes are on hosts a, a and b, and the other's on b, c and c. No node carries the orders out.</summary>
+/// <summary>
+/// Tests when a sentinel orders nodes to move so that a shard spans more zones. One shard's nodes are on hosts a, a and b, and the other's on b, c and c. No
+/// node carries the orders out.
+/// </summary>
 public sealed class ShardAssignerZoneTests : IShardAssignerHost
 {
     private static readonly ShardNode[] Nodes = [.. "aabbcc".Select((host, index) => new ShardNode($"{host}", index + 1))];

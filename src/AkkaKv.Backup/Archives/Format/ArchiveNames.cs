@@ -40,10 +40,14 @@ internal static partial class ArchiveNames
             ? sequence
             : null;
 
-    /// <summary>Builds the name prefix for a log segment, a file of older manifest entries, or a backup chain (a snapshot and its log). These names are never reused.</summary>
+    /// <summary>
+    /// Builds the name prefix for a log segment, a file of older manifest entries, or a backup chain (a snapshot and its log). These names are never reused.
+    /// </summary>
     public static string Serial(int run, long number) => $"{run:D6}-{number:D10}";
 
-    /// <summary>Parses the number of the backup run from the name of a log segment, manifest page file or backup chain folder. Returns null for any other name.</summary>
+    /// <summary>
+    /// Parses the number of the backup run from the name of a log segment, manifest page file or backup chain folder. Returns null for any other name.
+    /// </summary>
     public static int? RunOf(string name) => SerialStart().Match(name) is { Success: true } match ? (int)Number(match, "run") : null;
 
     public static string Index(string backup) => $"{backup}/index";

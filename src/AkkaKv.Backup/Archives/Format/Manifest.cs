@@ -1,6 +1,9 @@
 namespace AkkaKv.Backup.Archives.Format;
 
-/// <summary>The manifest of one backup: the index file that directly or indirectly refers to all of the backup's other files. Its records are serialised as the JSON in docs/archive-format.md, so renaming a property changes the file format.</summary>
+/// <summary>
+/// The manifest of one backup: the index file that directly or indirectly refers to all of the backup's other files. Its records are serialised as the JSON in
+/// docs/archive-format.md, so renaming a property changes the file format.
+/// </summary>
 /// <param name="Sequence">The sequence number in the manifest's file name. The manifest with the highest number is current.</param>
 /// <param name="Run">The run number, which grows with each start of the continuous backup.</param>
 /// <param name="Writer">A random id for each backup run, so that two writers never write identical manifests.</param>
@@ -10,7 +13,8 @@ namespace AkkaKv.Backup.Archives.Format;
 /// <param name="Chains">The backup chains (a snapshot and its log) whose logs may still grow.</param>
 /// <param name="EndedChains">The backup chains whose logs have ended, in the order in which they ended.</param>
 internal sealed record Manifest(
-    long Sequence, int Run, string Writer, string ClusterId, ManifestPagedList<RestorePoint> Points, ManifestPagedList<RestorePeriod> Periods, StoredChain[] Chains,
+    long Sequence, int Run, string Writer, string ClusterId, ManifestPagedList<RestorePoint> Points, ManifestPagedList<RestorePeriod> Periods,
+    StoredChain[] Chains,
     ManifestPagedList<StoredChain> EndedChains)
 {
     public static Manifest Empty { get; } = new(0, 0, "", "", new([], []), new([], []), [], new([], []));
@@ -23,10 +27,15 @@ internal sealed record Manifest(
 /// </summary>
 internal sealed record ManifestPagedList<T>(ManifestPageLink[] Pages, T[] Items);
 
-/// <summary>A reference to a page, a file that holds older items of a list in the backup manifest. Pages form a tree; the reference has the page's height in that tree, and the smallest and largest key of the items below it.</summary>
+/// <summary>
+/// A reference to a page, a file that holds older items of a list in the backup manifest. Pages form a tree; the reference has the page's height in that tree,
+/// and the smallest and largest key of the items below it.
+/// </summary>
 internal sealed record ManifestPageLink(StoredFile File, int Level, long Min, long Max);
 
-/// <summary>The name, size and checksum of a file in a backup archive. The name is relative to the folder of the backup chain or manifest list that the file belongs to.</summary>
+/// <summary>
+/// The name, size and checksum of a file in a backup archive. The name is relative to the folder of the backup chain or manifest list that the file belongs to.
+/// </summary>
 internal sealed record StoredFile(string Name, long Bytes, string Sha256);
 
 /// <summary>One stored segment of a backup's replication log, and the replication offset at which the segment begins.</summary>

@@ -1,6 +1,9 @@
 namespace AkkaKv.Backup.Archives.Format;
 
-/// <summary>Describes one kind of list in a backup manifest, whose older items are stored in separate files (pages): the number of items per page, the items' search keys, and how items are validated when read.</summary>
+/// <summary>
+/// Describes one kind of list in a backup manifest, whose older items are stored in separate files (pages): the number of items per page, the items' search
+/// keys, and how items are validated when read.
+/// </summary>
 internal sealed record ManifestPagedListType<T>(int PageItems, Func<T, (long Min, long Max)> Keys, Func<T, bool> IsValidItem)
 {
     private const int LevelMax = 16;

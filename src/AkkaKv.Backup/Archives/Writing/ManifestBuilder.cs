@@ -2,7 +2,9 @@ using AkkaKv.Backup.Archives.Format;
 
 namespace AkkaKv.Backup.Archives.Writing;
 
-/// <summary>Builds a backup's next manifest. It stores the new log segments and the files for older manifest entries, and records which files are no longer needed.</summary>
+/// <summary>
+/// Builds a backup's next manifest. It stores the new log segments and the files for older manifest entries, and records which files are no longer needed.
+/// </summary>
 internal sealed class ManifestBuilder(BackupFolder backup, ManifestPageWriter pages, CancellationToken stop)
 {
     /// <summary>

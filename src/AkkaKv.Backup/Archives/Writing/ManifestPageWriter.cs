@@ -2,12 +2,17 @@ using AkkaKv.Backup.Archives.Format;
 
 namespace AkkaKv.Backup.Archives.Writing;
 
-/// <summary>Names and writes the archive files of one backup run. It also makes updated copies of the manifest's lists (<see cref="ManifestPagedList{T}"/>), whose older items are stored in separate files.</summary>
+/// <summary>
+/// Names and writes the archive files of one backup run. It also makes updated copies of the manifest's lists (<see cref="ManifestPagedList{T}"/>), whose older
+/// items are stored in separate files.
+/// </summary>
 internal sealed class ManifestPageWriter(ArchiveFiles files, int run, CancellationToken stop)
 {
     private const int LinksPerPage = 16;
 
-    /// <summary>How many of a list's newest items stay in the backup manifest itself, where they can still be replaced. Older items move to separate files.</summary>
+    /// <summary>
+    /// How many of a list's newest items stay in the backup manifest itself, where they can still be replaced. Older items move to separate files.
+    /// </summary>
     private const int KeptItems = 2;
 
     private long _lastNumber;
@@ -26,7 +31,10 @@ internal sealed class ManifestPageWriter(ArchiveFiles files, int run, Cancellati
                 BackupFailureKind.InUse, $"Another process has written {files.PathOf($"{folder}/{name}")}. Run only one follower for each archive.");
     }
 
-    /// <summary>Builds a backup manifest's list from its existing page files and the newer items, and moves the items that do not fit in the manifest into new page files.</summary>
+    /// <summary>
+    /// Builds a backup manifest's list from its existing page files and the newer items, and moves the items that do not fit in the manifest into new page
+    /// files.
+    /// </summary>
     public async Task<ManifestPagedList<T>> BuildAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPageLink[] pages, T[] items)
     {
         var paged = Math.Max(0, items.Length - KeptItems) / kind.PageItems * kind.PageItems;
@@ -47,7 +55,10 @@ internal sealed class ManifestPageWriter(ArchiveFiles files, int run, Cancellati
     public async Task<ManifestPagedList<T>> CloseAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list) =>
         list.Pages.Length + list.Items.Length <= KeptItems ? list : new ManifestPagedList<T>([await WritePageAsync(folder, kind, list)], []);
 
-    /// <summary>Removes items from the front of a backup manifest's list while <paramref name="drops"/> returns true. A file of items whose keys are all below <paramref name="unreadBelow"/> is dropped without being read.</summary>
+    /// <summary>
+    /// Removes items from the front of a backup manifest's list while <paramref name="drops"/> returns true. A file of items whose keys are all below
+    /// <paramref name="unreadBelow"/> is dropped without being read.
+    /// </summary>
     public async Task<ManifestPagedList<T>> DropAsync<T>(
         string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, Func<T, bool> drops, long unreadBelow, UnusedArchiveFiles unused)
     {

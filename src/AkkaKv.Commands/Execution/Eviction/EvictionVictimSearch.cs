@@ -9,7 +9,9 @@ namespace AkkaKv.Commands.Execution.Eviction;
 /// </summary>
 internal sealed class EvictionVictimSearch(CommandEngine engine)
 {
-    /// <summary>The search gives up on a database after it has drawn this many keys in a row that belong to other shards' slots, and so may not be evicted.</summary>
+    /// <summary>
+    /// The search gives up on a database after it has drawn this many keys in a row that belong to other shards' slots, and so may not be evicted.
+    /// </summary>
     private const int DrawsMax = 256;
 
     private readonly EvictionPool _pool = new();
@@ -118,7 +120,10 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
         return _single;
     }
 
-    /// <summary>Moves keys in other shards' slots, which may not be evicted, away from the front of the index of keys by expiry time. It moves a limited number per call.</summary>
+    /// <summary>
+    /// Moves keys in other shards' slots, which may not be evicted, away from the front of the index of keys by expiry time. It moves a limited number per
+    /// call.
+    /// </summary>
     private void DeferForeignKeys(Database database)
     {
         for (int i = 0; i < DrawsMax && database.NextExpiringEntry is { Exists: true } entry && !engine.Owns(entry.Key); i++)

@@ -2,7 +2,10 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Execution.Eviction;
 
-/// <summary>Implements the LRM (least recently modified) eviction policies, under which a key's access clock is the time of its last change. Reads, and writes that change nothing, do not update that time.</summary>
+/// <summary>
+/// Implements the LRM (least recently modified) eviction policies, under which a key's access clock is the time of its last change. Reads, and writes that
+/// change nothing, do not update that time.
+/// </summary>
 internal static class ModificationClock
 {
     /// <summary>Updates the access clock of a key that the running command has changed, if the key still exists.</summary>

@@ -6,7 +6,9 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Bitmaps;
 
-/// <summary>Implements BITOP AND|OR|XOR|NOT|DIFF|DIFF1|ANDOR|ONE destination source…. The reply is the length of the result, which equals that of the longest source.</summary>
+/// <summary>
+/// Implements BITOP AND|OR|XOR|NOT|DIFF|DIFF1|ANDOR|ONE destination source…. The reply is the length of the result, which equals that of the longest source.
+/// </summary>
 internal static class BitOpCommand
 {
     private const int FirstSource = 3;

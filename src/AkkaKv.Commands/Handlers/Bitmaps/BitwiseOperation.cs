@@ -31,7 +31,10 @@ public enum BitwiseOperation
     One,
 }
 
-/// <summary>Computes BITOP's bitwise operations. The result starts as the first source, and each further source is combined into it. A source shorter than the result is treated as padded with zero bytes.</summary>
+/// <summary>
+/// Computes BITOP's bitwise operations. The result starts as the first source, and each further source is combined into it. A source shorter than the result is
+/// treated as padded with zero bytes.
+/// </summary>
 public static class BitwiseKernel
 {
     /// <summary>Folds <paramref name="source"/> (not longer than the result) into <paramref name="result"/>.</summary>

@@ -39,7 +39,9 @@ internal static class ClusterBootstrapCommands
         context.Reply.Ok();
     }
 
-    /// <summary>CLUSTER SET-CONFIG-EPOCH epoch. Redis uses configuration epochs to resolve conflicts between nodes; in AkkaKv the sentinels prevent such conflicts.</summary>
+    /// <summary>
+    /// CLUSTER SET-CONFIG-EPOCH epoch. Redis uses configuration epochs to resolve conflicts between nodes; in AkkaKv the sentinels prevent such conflicts.
+    /// </summary>
     public static void SetEpoch(CommandContext context)
     {
         if (Find(context) is null)

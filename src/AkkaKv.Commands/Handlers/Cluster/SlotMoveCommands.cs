@@ -107,7 +107,9 @@ internal static class SlotMoveCommands
         context.Reply.Ok();
     }
 
-    /// <summary>CLUSTER IMPORTSLOTS START id and END id. The source of a slot move sends them before and after the keys that it transfers on this connection.</summary>
+    /// <summary>
+    /// CLUSTER IMPORTSLOTS START id and END id. The source of a slot move sends them before and after the keys that it transfers on this connection.
+    /// </summary>
     public static void Import(CommandContext context)
     {
         if (ClusterCommands.Find(context) is null || RefusesAsReplica(context))

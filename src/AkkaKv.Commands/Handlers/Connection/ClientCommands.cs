@@ -51,7 +51,8 @@ internal static class ClientCommands
 
         var text = new StringBuilder();
 
-        // A router's client has a connection to several shards. While the client is blocked, the router's CLIENT LIST shows its line from the shard where it is blocked, instead of from the shard that usually lists it.
+        // A router's client has a connection to several shards. While the client is blocked, the router's CLIENT LIST shows its line from the shard where it is
+        // blocked, instead of from the shard that usually lists it.
         foreach (ClientSession session in sessions.Where(
             session => RouterReconnectHistory.IsClientTo(context.Session, session) || session is { Router.Role: RouterLinkRole.Extra, Blocked: not null }))
         {

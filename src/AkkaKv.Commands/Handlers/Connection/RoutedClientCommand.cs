@@ -5,7 +5,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
-/// <summary>Implements CLIENT ROUTED, with which a router identifies a connection as its own. Once the router has authenticated with the CHALLENGE and TRUST subcommands, it may use <see cref="TrustedRouterCommands"/>.</summary>
+/// <summary>
+/// Implements CLIENT ROUTED, with which a router identifies a connection as its own. Once the router has authenticated with the CHALLENGE and TRUST
+/// subcommands, it may use <see cref="TrustedRouterCommands"/>.
+/// </summary>
 internal static class RoutedClientCommand
 {
     private const int ChallengeBytes = 16;

@@ -13,7 +13,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
-/// <summary>The CLIENT ROUTED subcommands with which a router that knows the cluster's secret maintains its clients' state on this node. They need no ACL permissions of the connection's user.</summary>
+/// <summary>
+/// The CLIENT ROUTED subcommands with which a router that knows the cluster's secret maintains its clients' state on this node. They need no ACL permissions of
+/// the connection's user.
+/// </summary>
 internal static class TrustedRouterCommands
 {
     private const int FirstArgument = 3;

@@ -6,7 +6,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.CountMinSketches;
 
-/// <summary>The count-min sketch (CMS.*) commands. As in Redis, their errors have no prefix such as ERR, and they publish no keyspace events of their own.</summary>
+/// <summary>
+/// The count-min sketch (CMS.*) commands. As in Redis, their errors have no prefix such as ERR, and they publish no keyspace events of their own.
+/// </summary>
 internal static class CountMinCommands
 {
     private const int FirstSource = 3;

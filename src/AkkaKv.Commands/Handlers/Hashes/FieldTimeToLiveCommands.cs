@@ -2,7 +2,9 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Hashes;
 
-/// <summary>HTTL, HPTTL, HEXPIRETIME and HPEXPIRETIME. They reply with a number for each hash field: -2 if the field is missing, -1 if it has no expiry.</summary>
+/// <summary>
+/// HTTL, HPTTL, HEXPIRETIME and HPEXPIRETIME. They reply with a number for each hash field: -2 if the field is missing, -1 if it has no expiry.
+/// </summary>
 internal static class FieldTimeToLiveCommands
 {
     /// <summary>HTTL key FIELDS n field…: the remaining time in seconds, rounded up.</summary>

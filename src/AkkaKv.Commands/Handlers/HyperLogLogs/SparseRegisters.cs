@@ -9,7 +9,10 @@ internal static class SparseRegisters
     /// <summary>The size in bytes of an empty HyperLogLog's sparse registers.</summary>
     public const int EmptySize = 2;
 
-    /// <summary>The most bytes by which raising one register can grow a sparse HyperLogLog. In the worst case a long run of zeros is split into zeros, the value, and zeros.</summary>
+    /// <summary>
+    /// The most bytes by which raising one register can grow a sparse HyperLogLog. In the worst case a long run of zeros is split into zeros, the value, and
+    /// zeros.
+    /// </summary>
     public const int MaxGrowth = 3;
 
     // The most bytes that replace a run when it is split: three runs in five bytes.

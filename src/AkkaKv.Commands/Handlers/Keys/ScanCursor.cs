@@ -8,7 +8,10 @@ namespace AkkaKv.Commands.Handlers.Keys;
 /// </summary>
 public static class ScanCursor
 {
-    /// <summary>Parses a SCAN cursor by the rules of the configured <c>redis-version</c>. Redis 8.8 skips leading white space, and refuses an empty text and plain negative numbers.</summary>
+    /// <summary>
+    /// Parses a SCAN cursor by the rules of the configured <c>redis-version</c>. Redis 8.8 skips leading white space, and refuses an empty text and plain
+    /// negative numbers.
+    /// </summary>
     public static bool TryParse(ReadOnlySpan<byte> text, bool asRedis8, out ulong cursor)
     {
         if (!asRedis8)

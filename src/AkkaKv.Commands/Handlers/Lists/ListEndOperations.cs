@@ -77,7 +77,9 @@ internal static class ListEndOperations
         return count;
     }
 
-    /// <summary>Pops several list elements like <see cref="PopRange"/>, replies with the key and the elements, and propagates LPOP or RPOP with their count.</summary>
+    /// <summary>
+    /// Pops several list elements like <see cref="PopRange"/>, replies with the key and the elements, and propagates LPOP or RPOP with their count.
+    /// </summary>
     public static void PopRangeWithKey(CommandContext context, ReadOnlySpan<byte> key, Entry entry, ListEnd end, long count)
     {
         context.Reply.Array(2);

@@ -20,7 +20,9 @@ internal static class ListLookup
         return created;
     }
 
-    /// <summary>Parses argument <paramref name="index"/> as an integer of at least <paramref name="least"/>. If it is not one, replies with the given error.</summary>
+    /// <summary>
+    /// Parses argument <paramref name="index"/> as an integer of at least <paramref name="least"/>. If it is not one, replies with the given error.
+    /// </summary>
     public static bool TryReadAtLeast(this CommandContext context, int index, long least, ReadOnlySpan<byte> error, out long value)
     {
         if (DecimalNumber.TryParse(context.Args[index], out value) && value >= least)

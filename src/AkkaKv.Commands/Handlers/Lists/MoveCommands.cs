@@ -23,7 +23,10 @@ internal static class MoveCommands
     /// <summary>RPOPLPUSH source destination.</summary>
     public static void PopLastPushFirst(CommandContext context) => TryMove(context, ListEnd.Last, ListEnd.First);
 
-    /// <summary>Moves an element from the source list to the destination list and replies with it, or with null if the source is missing. Returns whether an element was moved.</summary>
+    /// <summary>
+    /// Moves an element from the source list to the destination list and replies with it, or with null if the source is missing. Returns whether an element was
+    /// moved.
+    /// </summary>
     public static bool TryMove(CommandContext context, ListEnd from, ListEnd to)
     {
         ReadOnlySpan<byte> source = context.Args[1];

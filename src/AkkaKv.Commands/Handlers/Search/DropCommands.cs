@@ -66,7 +66,9 @@ internal static class DropCommands
         context.Changed();
     }
 
-    /// <summary>Lists this shard's keys that the search index would contain if it were fully built. The drop command is atomic, so the keys are listed in one go.</summary>
+    /// <summary>
+    /// Lists this shard's keys that the search index would contain if it were fully built. The drop command is atomic, so the keys are listed in one go.
+    /// </summary>
     private static List<byte[]> FindKeys(CommandContext context, SearchIndexCatalogEntry entry)
     {
         while (!entry.IsBuilt)

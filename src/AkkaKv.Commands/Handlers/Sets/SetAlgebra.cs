@@ -53,7 +53,8 @@ internal static class SetAlgebra
             }
         }
 
-        // A set difference can look up each member in the other sets, or copy the first set and remove members. A lookup is faster than a removal, so its estimated cost is halved.
+        // A set difference can look up each member in the other sets, or copy the first set and remove members. A lookup is faster than a removal, so its
+        // estimated cost is halved.
         long byLookup = 0;
         long byRemoval = 0;
         for (int i = 0; i < sets.Count; i++)

@@ -28,7 +28,9 @@ internal static class SetLookup
         return entry.Exists;
     }
 
-    /// <summary>Returns the set stored at a key that was already looked up. If the key is missing, creates the set, to which the caller must add a member.</summary>
+    /// <summary>
+    /// Returns the set stored at a key that was already looked up. If the key is missing, creates the set, to which the caller must add a member.
+    /// </summary>
     public static SetEditor OpenSet(this CommandContext context, ReadOnlySpan<byte> key, Entry entry)
     {
         if (entry.Exists)

@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Sorting;
 
-/// <summary>Decides how SORT … STORE is replicated. The command is propagated unchanged, unless another server could refuse it or store a different list; in that case its result is propagated.</summary>
+/// <summary>
+/// Decides how SORT … STORE is replicated. The command is propagated unchanged, unless another server could refuse it or store a different list; in that case
+/// its result is propagated.
+/// </summary>
 internal static class SortPropagation
 {
     // The most elements in one propagated RPUSH, which keeps each command small however large the result is.

@@ -63,7 +63,9 @@ internal static class RadixTreeSize
         return nodes + 1 + (end > 0 ? 1 : 0);
     }
 
-    /// <summary>Counts the radix tree nodes on one edge of a branch: an optional node for bytes without branching, and the branch or leaf at the edge's end.</summary>
+    /// <summary>
+    /// Counts the radix tree nodes on one edge of a branch: an optional node for bytes without branching, and the branch or leaf at the edge's end.
+    /// </summary>
     private static int NodesBetween(int branch, int lower) => (lower > branch + 1 ? 1 : 0) + 1;
 
     private static int CommonBytes(StreamId left, StreamId right)

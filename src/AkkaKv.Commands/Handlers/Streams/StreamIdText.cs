@@ -37,7 +37,9 @@ internal static class StreamIdText
         return false;
     }
 
-    /// <summary>Parses the id for a new stream entry like <see cref="TryReadId"/>, and also accepts "ms-*" for the next sequence number in that millisecond.</summary>
+    /// <summary>
+    /// Parses the id for a new stream entry like <see cref="TryReadId"/>, and also accepts "ms-*" for the next sequence number in that millisecond.
+    /// </summary>
     public static bool TryReadNewId(this CommandContext context, int index, out StreamId id, out bool hasSequence)
     {
         if (TryParse(context.Args[index], isStrict: true, 0, out id, out hasSequence))

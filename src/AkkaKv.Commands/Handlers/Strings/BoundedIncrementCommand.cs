@@ -176,7 +176,9 @@ internal static class BoundedIncrementCommand
         DeterministicPropagation.Set(context, key, text, expireAtMs, keepsExpiry: !setsExpiry && !persists);
     }
 
-    /// <summary>Replies with INCREX's floating-point result. The result can have more digits than a double holds, so its stored text is written unchanged.</summary>
+    /// <summary>
+    /// Replies with INCREX's floating-point result. The result can have more digits than a double holds, so its stored text is written unchanged.
+    /// </summary>
     private static void ReplyFloat(ReplyWriter reply, ReadOnlySpan<byte> text)
     {
         if (reply.RespVersion == 2)

@@ -3,7 +3,9 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Strings;
 
-/// <summary>DELEX and DELIFEQ, which delete a string only if its value meets a condition, and DIGEST, which returns a hash of the value for such conditions.</summary>
+/// <summary>
+/// DELEX and DELIFEQ, which delete a string only if its value meets a condition, and DIGEST, which returns a hash of the value for such conditions.
+/// </summary>
 internal static class CompareCommands
 {
     /// <summary>DIGEST key: null if the key is missing.</summary>

@@ -18,7 +18,9 @@ internal struct IncrementRequest
     /// <summary>The floating-point increment from BYFLOAT.</summary>
     public ExtendedFloat FloatIncrement { get; private set; }
 
-    /// <summary>The argument index of INCREX's LBOUND value; 0 if there is none. Whether the bound is an integer or a float is known only after all options are parsed.</summary>
+    /// <summary>
+    /// The argument index of INCREX's LBOUND value; 0 if there is none. Whether the bound is an integer or a float is known only after all options are parsed.
+    /// </summary>
     public int LowerArgument { get; private set; }
 
     /// <summary>The argument index of INCREX's UBOUND value; 0 if there is none.</summary>

@@ -147,7 +147,9 @@ internal static class SetCommands
         context.PropagateInstead("SET"u8, key, context.Args[2]);
     }
 
-    /// <summary>Parses the time in the expiry option of SET or GETEX; without that option the key never expires. On failure, writes the error and returns false.</summary>
+    /// <summary>
+    /// Parses the time in the expiry option of SET or GETEX; without that option the key never expires. On failure, writes the error and returns false.
+    /// </summary>
     internal static bool TryReadExpiry(CommandContext context, in StringOptions options, out long expireAtMs)
     {
         expireAtMs = Database.NoExpiry;

@@ -91,7 +91,8 @@ internal static class TDigestReadCommands
         context.ReplyField("Observations"u8, digest.Observations);
         context.ReplyField("Total compressions"u8, digest.Compressions);
 
-        // Report the memory size as Redis computes it: one pointer, plus a mean and a weight for each centroid that the t-digest can hold. MEMORY USAGE reports the real size.
+        // Report the memory size as Redis computes it: one pointer, plus a mean and a weight for each centroid that the t-digest can hold. MEMORY USAGE reports
+        // the real size.
         context.ReplyField("Memory usage"u8, sizeof(long) + (2L * sizeof(double) * digest.Capacity));
     }
 

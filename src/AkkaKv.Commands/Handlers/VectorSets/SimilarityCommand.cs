@@ -52,7 +52,10 @@ internal static class SimilarityCommand
         }
     }
 
-    /// <summary>Runs VSIM without pausing for other requests. Returns false if only a short search is allowed and this one is too long; a filter's cost is known only by running it.</summary>
+    /// <summary>
+    /// Runs VSIM without pausing for other requests. Returns false if only a short search is allowed and this one is too long; a filter's cost is known only by
+    /// running it.
+    /// </summary>
     private static bool TryAnswerAtOnce(
         CommandContext context, VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, in SimilarityOptions options, bool mustBeShort)
     {

@@ -45,7 +45,10 @@ internal sealed class SearchedSlots
     /// <summary>Formats a list of hash slots for a shard's reply to a router.</summary>
     public static string Describe(IEnumerable<SlotSpan> spans) => string.Join(' ', SlotRange.Join(spans.Select(span => span.Range)));
 
-    /// <summary>Wraps a search query's steps so that the query fails as soon as a searched hash slot moves to another shard, because that slot's keys are then being removed.</summary>
+    /// <summary>
+    /// Wraps a search query's steps so that the query fails as soon as a searched hash slot moves to another shard, because that slot's keys are then being
+    /// removed.
+    /// </summary>
     public IEnumerable<WorkStep> Guard(IEnumerable<WorkStep> steps)
     {
         Check();

@@ -11,7 +11,10 @@ namespace AkkaKv.Commands.Search.Shards;
 /// <summary>Parses an FT.SEARCH or FT.AGGREGATE request, starting at the command name.</summary>
 internal delegate IQueryRequest RequestReader(CommandContext context, in Arguments request, IndexDefinition index);
 
-/// <summary>Runs FT.SEARCH and FT.AGGREGATE on a node of a sharded cluster. It runs the query stage that a router requests, or the whole query if this shard owns every hash slot.</summary>
+/// <summary>
+/// Runs FT.SEARCH and FT.AGGREGATE on a node of a sharded cluster. It runs the query stage that a router requests, or the whole query if this shard owns every
+/// hash slot.
+/// </summary>
 internal static class ShardedSearchQueryHandler
 {
     /// <summary>

@@ -24,7 +24,8 @@ internal readonly record struct BloomHash(ulong First, ulong Step)
 /// <summary>Tests and sets the bits of items in one layer.</summary>
 internal unsafe struct BloomLayerBitAccessor(BloomLayer layer)
 {
-    // A full Bloom filter layer has half of its bits set, so testing four bits rejects fifteen of sixteen absent items. The four bits are read without a branch between them, so that their cache misses overlap.
+    // A full Bloom filter layer has half of its bits set, so testing four bits rejects fifteen of sixteen absent items. The four bits are read without a branch
+    // between them, so that their cache misses overlap.
     private const int Group = 4;
 
     private readonly ulong _bits = layer.UsedBits;

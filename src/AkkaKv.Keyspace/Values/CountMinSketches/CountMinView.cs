@@ -11,7 +11,9 @@ internal record struct CountMinHeader(int Width, int Depth, long Total)
 /// <summary>Reads a count-min sketch (Cormode and Muthukrishnan): an item has one counter in each row, and the least of them estimates its count.</summary>
 public readonly ref struct CountMinView
 {
-    /// <summary>The maximum number of counters in a count-min sketch. They take 500 MB, so that the sketch's DUMP payload fits into one command argument.</summary>
+    /// <summary>
+    /// The maximum number of counters in a count-min sketch. They take 500 MB, so that the sketch's DUMP payload fits into one command argument.
+    /// </summary>
     public const int CountersMax = 500 * 1024 * 1024 / sizeof(uint);
 
     /// <summary>The maximum number of rows. Every item is hashed once per row; the smallest allowed error probability needs 149.</summary>

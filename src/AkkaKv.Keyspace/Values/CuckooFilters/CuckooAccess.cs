@@ -11,7 +11,9 @@ public static class CuckooAccess
     /// <summary>Opens an entry's cuckoo filter for editing.</summary>
     public static CuckooEditor EditCuckoo(this Database database, Entry entry) => new(database.LocationOf(entry));
 
-    /// <summary>Adds a new key with an empty cuckoo filter that the given header describes. The header must be one that <see cref="CuckooHeader.Measure"/> accepts.</summary>
+    /// <summary>
+    /// Adds a new key with an empty cuckoo filter that the given header describes. The header must be one that <see cref="CuckooHeader.Measure"/> accepts.
+    /// </summary>
     public static CuckooEditor CreateCuckoo(this Database database, ReadOnlySpan<byte> key, CuckooHeader header)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(header.Measure());

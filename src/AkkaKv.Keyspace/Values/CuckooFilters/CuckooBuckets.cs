@@ -5,7 +5,9 @@ namespace AkkaKv.Keyspace.Values.CuckooFilters;
 /// <summary>An item's fingerprint, and a hash whose low bits select the first of its two buckets in any layer.</summary>
 internal readonly record struct CuckooItem(byte Fingerprint, ulong Home)
 {
-    /// <summary>The hash that selects the item's alternate bucket in a cuckoo filter. The alternate of the alternate bucket is the first bucket again.</summary>
+    /// <summary>
+    /// The hash that selects the item's alternate bucket in a cuckoo filter. The alternate of the alternate bucket is the first bucket again.
+    /// </summary>
     public ulong Alternative => Home ^ (Fingerprint * 0x5bd1e995UL);
 
     public static CuckooItem Of(ReadOnlySpan<byte> item)

@@ -114,7 +114,10 @@ public readonly unsafe struct CuckooEditor
         chunk.CopyTo(Root->Chain.From(offset));
     }
 
-    /// <summary>Moves the fingerprints of one cuckoo filter layer to older layers, and returns true if that empties the layer. An older layer never has more buckets, so its bucket index can be derived from the index in this layer.</summary>
+    /// <summary>
+    /// Moves the fingerprints of one cuckoo filter layer to older layers, and returns true if that empties the layer. An older layer never has more buckets, so
+    /// its bucket index can be derived from the index in this layer.
+    /// </summary>
     private static bool Drain(FilterLayer<CuckooBuckets>* layer, FilterLayer<CuckooBuckets>* oldest)
     {
         var isEmptied = true;

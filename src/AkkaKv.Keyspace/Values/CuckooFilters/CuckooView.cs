@@ -62,7 +62,10 @@ public readonly unsafe struct CuckooView
 
     internal bool Contains(CuckooItem item) => FindNewest(item, item.Fingerprint) != null;
 
-    /// <summary>Searches the item's cuckoo filter buckets for a position that holds <paramref name="content"/>, from the newest layer to the oldest. Returns null if there is none.</summary>
+    /// <summary>
+    /// Searches the item's cuckoo filter buckets for a position that holds <paramref name="content"/>, from the newest layer to the oldest. Returns null if
+    /// there is none.
+    /// </summary>
     internal byte* FindNewest(CuckooItem item, byte content)
     {
         for (var layer = _root->Chain.Newest; layer >= _root->Chain.Layers; layer--)

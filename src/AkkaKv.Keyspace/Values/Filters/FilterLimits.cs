@@ -3,7 +3,10 @@ namespace AkkaKv.Keyspace.Values.Filters;
 /// <summary>The limits of Bloom and cuckoo filters. Both consist of layers, which Redis calls sub-filters; a full filter grows by adding one.</summary>
 public static class FilterLimits
 {
-    /// <summary>The maximum size in bytes of one layer of a Bloom or cuckoo filter. RDB files store a layer as one string, and this is the longest string that the RDB reader accepts. It is enough for Redis's largest filter capacity at a 1% error rate.</summary>
+    /// <summary>
+    /// The maximum size in bytes of one layer of a Bloom or cuckoo filter. RDB files store a layer as one string, and this is the longest string that the RDB
+    /// reader accepts. It is enough for Redis's largest filter capacity at a 1% error rate.
+    /// </summary>
     public const int LayerBytesMax = 1536 * 1024 * 1024;
 
     /// <summary>The most bytes of all layers of a Bloom or cuckoo filter together.</summary>

@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Filters;
 
-/// <summary>The operations that Bloom and cuckoo filters share. The in-memory header of both begins with a <see cref="FilterLayerChain{TShape}"/>, and both can be loaded in chunks.</summary>
+/// <summary>
+/// The operations that Bloom and cuckoo filters share. The in-memory header of both begins with a <see cref="FilterLayerChain{TShape}"/>, and both can be
+/// loaded in chunks.
+/// </summary>
 internal abstract unsafe class FilterOperations<TShape>(string moduleName, int version) : ModuleOperations(moduleName, version), IMultiBlockValueOperations
     where TShape : unmanaged
 {

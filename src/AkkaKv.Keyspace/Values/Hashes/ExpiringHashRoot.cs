@@ -5,7 +5,10 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Keyspace.Values.Hashes;
 
-/// <summary>The in-memory header of a large hash with expiring fields. It starts with the header of an ordinary large hash, so code that ignores expiries can treat both alike. Each expiring field stores its expiry time in its own memory block.</summary>
+/// <summary>
+/// The in-memory header of a large hash with expiring fields. It starts with the header of an ordinary large hash, so code that ignores expiries can treat both
+/// alike. Each expiring field stores its expiry time in its own memory block.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ExpiringHashRoot
 {

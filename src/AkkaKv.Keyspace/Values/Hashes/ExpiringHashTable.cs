@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Keyspace.Values.Hashes;
 
-/// <summary>A large hash with expiring fields: a hash table of all fields, and a tree of the expiring fields ordered by expiry time. This struct is only a handle; the hash's state is in native memory.</summary>
+/// <summary>
+/// A large hash with expiring fields: a hash table of all fields, and a tree of the expiring fields ordered by expiry time. This struct is only a handle; the
+/// hash's state is in native memory.
+/// </summary>
 /// <param name="root">The root of the large hash with expiring fields.</param>
 /// <param name="heap">The heap that holds the hash's blocks; may be null if the hash is only read.</param>
 /// <param name="hasher">The hash function; may be null if the hash is only enumerated.</param>

@@ -37,7 +37,8 @@ internal static unsafe class JsonBinaryFormat
     public const byte Float32 = 0xC8;
     public const byte Float64 = 0xC9;
 
-    // The tags that mean "the value is in a separate memory block" (a box or a table) occur only in the fixed-size cells that hold a large container's children, never inside a contiguously encoded JSON value.
+    // The tags that mean "the value is in a separate memory block" (a box or a table) occur only in the fixed-size cells that hold a large container's
+    // children, never inside a contiguously encoded JSON value.
     public const byte Box = 0xCA;
     public const byte ArrayTable = 0xCB;
     public const byte ObjectTable = 0xCC;
@@ -125,10 +126,16 @@ internal static unsafe class JsonBinaryFormat
     /// <summary>The address of the separate block (a box or a table) that a JSON cell refers to.</summary>
     public static byte* BlockOf(byte* cell) => (byte*)(Read<ulong>(cell) & ((1UL << AddressBits) - 1));
 
-    /// <summary>The allocator size class of the memory block that a JSON cell points to (<see cref="BlockOf"/>). It is stored in the unused bits of that block's address.</summary>
+    /// <summary>
+    /// The allocator size class of the memory block that a JSON cell points to (<see cref="BlockOf"/>). It is stored in the unused bits of that block's
+    /// address.
+    /// </summary>
     public static byte SizeClassOf(byte* cell) => (byte)(Read<ulong>(cell) >> AddressBits);
 
-    /// <summary>Makes a JSON cell, the fixed-size holder of one value, point to a separate memory block. The block holds either one encoded value (a box) or the children of a large array or object (a table).</summary>
+    /// <summary>
+    /// Makes a JSON cell, the fixed-size holder of one value, point to a separate memory block. The block holds either one encoded value (a box) or the
+    /// children of a large array or object (a table).
+    /// </summary>
     public static void Refer(byte* cell, byte tag, byte* block, byte sizeClass) => Write(cell, tag, (ulong)block | ((ulong)sizeClass << AddressBits));
 
     /// <summary>Reads the number that follows a JSON value's tag byte.</summary>

@@ -2,7 +2,10 @@ using System.Numerics;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>Writes JSON values in their compact binary form, one after the other. The values stay valid until <see cref="Reset"/>. An object member is written as its name and then its value.</summary>
+/// <summary>
+/// Writes JSON values in their compact binary form, one after the other. The values stay valid until <see cref="Reset"/>. An object member is written as its
+/// name and then its value.
+/// </summary>
 internal sealed unsafe class JsonBuilder
 {
     private readonly ScratchBuffer _bytes = new();
@@ -192,6 +195,9 @@ internal sealed unsafe class JsonBuilder
 
     private int Behind(int value) => value + JsonBinaryFormat.SizeOf(_bytes.Start + value);
 
-    /// <summary>An entry of the hash table that detects duplicate member names in a JSON object. It holds the offsets of a name's first occurrence and of its last value, or 0 if the entry is empty.</summary>
+    /// <summary>
+    /// An entry of the hash table that detects duplicate member names in a JSON object. It holds the offsets of a name's first occurrence and of its last
+    /// value, or 0 if the entry is empty.
+    /// </summary>
     private readonly record struct MemberNameSlot(int FirstName, int LastValue);
 }

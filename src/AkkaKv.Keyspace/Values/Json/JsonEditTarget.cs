@@ -5,7 +5,10 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// <summary>The location of a value in a document, with the enclosing data that must be adjusted when its size changes.</summary>
 internal unsafe ref struct JsonEditTarget
 {
-    /// <summary>The innermost cell (the fixed-size holder of one child of a large array or object) on the path to the edited JSON value. It is null if the whole document is stored as one contiguous byte sequence.</summary>
+    /// <summary>
+    /// The innermost cell (the fixed-size holder of one child of a large array or object) on the path to the edited JSON value. It is null if the whole
+    /// document is stored as one contiguous byte sequence.
+    /// </summary>
     public byte* Cell;
 
     /// <summary>
@@ -17,7 +20,9 @@ internal unsafe ref struct JsonEditTarget
     /// <summary>The address of the JSON value that the edit targets.</summary>
     public byte* Value;
 
-    /// <summary>The child positions, one per nesting level, that lead from the enclosing JSON value <see cref="Outer"/> down to the edited value <see cref="Value"/>.</summary>
+    /// <summary>
+    /// The child positions, one per nesting level, that lead from the enclosing JSON value <see cref="Outer"/> down to the edited value <see cref="Value"/>.
+    /// </summary>
     public ReadOnlySpan<int> Steps;
 
     /// <summary>Resolves a location, which must exist, to its value in a JSON document.</summary>

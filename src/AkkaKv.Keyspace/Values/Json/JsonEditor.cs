@@ -180,7 +180,8 @@ public readonly unsafe struct JsonEditor
         var headSize = JsonBinaryFormat.StringHeadSize(length);
         var growth = headSize - oldHeadSize + text.Length;
 
-        // A JSON string that is stored on its own may have any length. A string inside a contiguously encoded (packed) array or object must fit within that container's size limit.
+        // A JSON string that is stored on its own may have any length. A string inside a contiguously encoded (packed) array or object must fit within that
+        // container's size limit.
         while ((target.Cell == null || !target.Steps.IsEmpty) && !Fits(target, growth))
         {
             target = Unpack(target, location);
@@ -219,7 +220,10 @@ public readonly unsafe struct JsonEditor
         return target;
     }
 
-    /// <summary>Makes room for a JSON value to grow. The contiguously encoded value that encloses it is moved into storage of its own or, if it already has that, split into a table with one row per child. Returns the edited value's new location.</summary>
+    /// <summary>
+    /// Makes room for a JSON value to grow. The contiguously encoded value that encloses it is moved into storage of its own or, if it already has that, split
+    /// into a table with one row per child. Returns the edited value's new location.
+    /// </summary>
     private JsonEditTarget Unpack(scoped in JsonEditTarget target, ReadOnlySpan<int> location)
     {
         if (target.Cell == null)

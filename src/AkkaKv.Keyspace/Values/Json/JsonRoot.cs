@@ -2,7 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>The header of a JSON document of more than <see cref="JsonBinaryFormat.PackedMax"/> bytes, stored in the same memory block as the document's key. A smaller document has no such header and is itself stored in that block.</summary>
+/// <summary>
+/// The header of a JSON document of more than <see cref="JsonBinaryFormat.PackedMax"/> bytes, stored in the same memory block as the document's key. A smaller
+/// document has no such header and is itself stored in that block.
+/// </summary>
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 internal unsafe struct JsonRoot
 {

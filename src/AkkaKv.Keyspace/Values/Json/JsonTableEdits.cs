@@ -1,6 +1,9 @@
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>Inserts and removes the children of a large JSON array or object, which is stored as a table with one row per child. Removals return by how much the <see cref="JsonValue.TextSize"/> has decreased.</summary>
+/// <summary>
+/// Inserts and removes the children of a large JSON array or object, which is stored as a table with one row per child. Removals return by how much the
+/// <see cref="JsonValue.TextSize"/> has decreased.
+/// </summary>
 internal static unsafe class JsonTableEdits
 {
     public static void Insert(JsonBlockAllocator blocks, byte* cell, int index, ReadOnlySpan<JsonValue> values)

@@ -8,7 +8,8 @@ namespace AkkaKv.Keyspace.Values.Lists;
 /// </summary>
 public readonly unsafe ref struct ListEditor
 {
-    // The size in bytes up to which a list stays one listpack. Below this size, shifting all entries for a push at the front is preferable to the memory overhead of linked list nodes.
+    // The size in bytes up to which a list stays one listpack. Below this size, shifting all entries for a push at the front is preferable to the memory
+    // overhead of linked list nodes.
     private const int PackedMax = 1024;
 
     private readonly ValueLocation _location;

@@ -55,7 +55,10 @@ public ref struct QuicklistNodeEnumerator(ListView list, long plainLength)
         return true;
     }
 
-    /// <summary>Measures the listpack entries that precede the next element long enough to be saved as its own quicklist node. Returns their total size in bytes and their number.</summary>
+    /// <summary>
+    /// Measures the listpack entries that precede the next element long enough to be saved as its own quicklist node. Returns their total size in bytes and
+    /// their number.
+    /// </summary>
     private readonly (int Length, int Count) BeforePlain()
     {
         var (length, count) = (0, 0);

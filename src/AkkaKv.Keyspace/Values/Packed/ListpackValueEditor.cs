@@ -1,6 +1,9 @@
 namespace AkkaKv.Keyspace.Values.Packed;
 
-/// <summary>Edits the listpack that is a key's value, resizing it as needed. Element arguments must not point into the value, because its memory may move. The caller must already have called BeginChange, which saves the old value for running snapshots.</summary>
+/// <summary>
+/// Edits the listpack that is a key's value, resizing it as needed. Element arguments must not point into the value, because its memory may move. The caller
+/// must already have called BeginChange, which saves the old value for running snapshots.
+/// </summary>
 internal readonly ref struct ListpackValueEditor(ValueLocation location)
 {
     /// <summary>The current bytes of the listpack being edited.</summary>

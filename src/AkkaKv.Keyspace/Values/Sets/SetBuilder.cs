@@ -15,7 +15,8 @@ public unsafe ref struct SetBuilder
     private readonly Database _database;
     private readonly DatabaseContents _contents;
 
-    // The set being built has no key in the database's hash table, so this bucket stands in for that table. Editors store the set's new address in it when they move the set's memory block.
+    // The set being built has no key in the database's hash table, so this bucket stands in for that table. Editors store the set's new address in it when they
+    // move the set's memory block.
     private readonly Bucket* _bucket;
     private readonly byte _bucketClass;
     private bool _isStored;

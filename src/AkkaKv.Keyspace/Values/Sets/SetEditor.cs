@@ -236,7 +236,9 @@ public readonly unsafe ref struct SetEditor
         return true;
     }
 
-    /// <summary>Adds a member to a set that is stored as a hash table. The caller must already have called BeginChange, which saves the old value for running snapshots.</summary>
+    /// <summary>
+    /// Adds a member to a set that is stored as a hash table. The caller must already have called BeginChange, which saves the old value for running snapshots.
+    /// </summary>
     private bool AddToTable(ReadOnlySpan<byte> member)
     {
         var before = _location.Heap.UsedBytes;

@@ -6,7 +6,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Sets;
 
-/// <summary>Implements the per-type operations for sets. Redis 7.0 has no listpack encoding for sets, so a listpack set is saved as a hash table, and is reported as one when the server emulates Redis 7.0.</summary>
+/// <summary>
+/// Implements the per-type operations for sets. Redis 7.0 has no listpack encoding for sets, so a listpack set is saved as a hash table, and is reported as one
+/// when the server emulates Redis 7.0.
+/// </summary>
 internal sealed unsafe class SetOperations : HashTableValueOperations, ICollectionOperations
 {
     public override DataType Type => DataType.Set;

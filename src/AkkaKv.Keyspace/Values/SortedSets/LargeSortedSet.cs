@@ -5,7 +5,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>A large sorted set: a hash table finds an element by its member, and a B+ tree with subtree counts keeps the elements in order. This struct is only a handle; the sorted set's state is in native memory.</summary>
+/// <summary>
+/// A large sorted set: a hash table finds an element by its member, and a B+ tree with subtree counts keeps the elements in order. This struct is only a
+/// handle; the sorted set's state is in native memory.
+/// </summary>
 /// <remarks>A sorted set that is only read needs no heap, and one that is only enumerated needs no hash function.</remarks>
 internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? heap, KeyHasher? hasher)
 {

@@ -17,7 +17,8 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
     // The maximum height of the B+ tree. 32 to the 12th power is far more elements than any memory holds.
     private const int MaxHeight = 12;
 
-    // The successive capacities of a small B+ tree's single leaf as it grows. At each capacity, the leaf and its header exactly fill one of the allocator's block sizes (192, 416 and 920 bytes).
+    // The successive capacities of a small B+ tree's single leaf as it grows. At each capacity, the leaf and its header exactly fill one of the allocator's
+    // block sizes (192, 416 and 920 bytes).
     private const int FirstCapacity = 12;
     private const int SecondCapacity = 28;
 

@@ -14,7 +14,8 @@ public readonly unsafe ref struct SortedSetBuilder
     private readonly Database _database;
     private readonly DatabaseContents _contents;
 
-    // The sorted set being built has no key in the database's hash table, so this bucket stands in for that table: the editor stores the value's new address in it when the value moves. It is cleared once the value is stored under a key, and all copies of this struct see that.
+    // The sorted set being built has no key in the database's hash table, so this bucket stands in for that table: the editor stores the value's new address in
+    // it when the value moves. It is cleared once the value is stored under a key, and all copies of this struct see that.
     private readonly Bucket* _bucket;
     private readonly byte _bucketClass;
 

@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>The in-memory header of a large sorted set, with a hash table of its elements by member and a tree of them by score. Nothing points to this header, so it may move in memory.</summary>
+/// <summary>
+/// The in-memory header of a large sorted set, with a hash table of its elements by member and a tree of them by score. Nothing points to this header, so it
+/// may move in memory.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct SortedSetRoot
 {

@@ -211,7 +211,10 @@ internal unsafe struct TreeNode
         }
     }
 
-    /// <summary>Binary search in a B+ tree node, starting at an entry that must exist. Each step is computed arithmetically, because a conditional branch would be mispredicted half of the time.</summary>
+    /// <summary>
+    /// Binary search in a B+ tree node, starting at an entry that must exist. Each step is computed arithmetically, because a conditional branch would be
+    /// mispredicted half of the time.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int FirstNotBelow(double score, int from)
     {

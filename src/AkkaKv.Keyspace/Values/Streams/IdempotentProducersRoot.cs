@@ -66,7 +66,10 @@ internal unsafe struct IdempotentProducersRoot
         new IdTree(&root->ByExpiry, heap).Insert(ProducerState.Of(producer)->ExpiryKey, producer.Address);
     }
 
-    /// <summary>Frees the stream's producers of idempotent XADD until <paramref name="budget"/> is used up, and returns true when none is left. This header itself is not freed.</summary>
+    /// <summary>
+    /// Frees the stream's producers of idempotent XADD until <paramref name="budget"/> is used up, and returns true when none is left. This header itself is
+    /// not freed.
+    /// </summary>
     public static bool FreeProducers(IdempotentProducersRoot* root, NativeHeap heap, ref int budget)
     {
         var byExpiry = new IdTree(&root->ByExpiry, heap);

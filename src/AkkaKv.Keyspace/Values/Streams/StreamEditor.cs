@@ -328,7 +328,11 @@ public readonly unsafe ref struct StreamEditor
         }
     }
 
-    /// <summary>Keeps a stream's nodes in id order before an entry is added whose id is above all undeleted entries. A trim can leave nodes with only deleted entries, and XSETID can set the last id below those. No undeleted entry has an id below its node's base id, so every node from the new id on holds only deleted entries.</summary>
+    /// <summary>
+    /// Keeps a stream's nodes in id order before an entry is added whose id is above all undeleted entries. A trim can leave nodes with only deleted entries,
+    /// and XSETID can set the last id below those. No undeleted entry has an id below its node's base id, so every node from the new id on holds only deleted
+    /// entries.
+    /// </summary>
     private void RemoveEmptyNodesFrom(StreamId id)
     {
         while (Nodes.Last is { Exists: true } last && last.Id >= id)

@@ -122,7 +122,10 @@ internal readonly ref struct StreamNode
         }
     }
 
-    /// <summary>Copies a stream node without its deleted entries, storing the ids relative to a new base id. This is needed because after XSETID, Redis can write a node with entries below the node's base id, and no search would find those entries.</summary>
+    /// <summary>
+    /// Copies a stream node without its deleted entries, storing the ids relative to a new base id. This is needed because after XSETID, Redis can write a node
+    /// with entries below the node's base id, and no search would find those entries.
+    /// </summary>
     public ReadOnlySpan<byte> Rebased(StreamId masterId)
     {
         var buffer = new byte[Pack.Length + (2L * (Count + 1) * ListpackEntry.MaxIntegerSize)];

@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>Converts a large stream, which a snapshot delivers piece by piece, into commands that recreate it on another server. None of these commands takes long to execute.</summary>
+/// <summary>
+/// Converts a large stream, which a snapshot delivers piece by piece, into commands that recreate it on another server. None of these commands takes long to
+/// execute.
+/// </summary>
 /// <param name="commands">Receives the commands that recreate the stream.</param>
 internal sealed class StreamRewriter(ICommandWriter commands) : IIncrementalCommandRewriter
 {

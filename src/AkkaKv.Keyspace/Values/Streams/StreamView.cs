@@ -132,7 +132,9 @@ public readonly unsafe ref struct StreamView
     /// <summary>Enumerates the stream's nodes, each a listpack of entries.</summary>
     public StreamNodeEnumerator Nodes => new(new IdTree(&Root->Nodes, null).First);
 
-    /// <summary>Whether a stream entry at or after this id was deleted. If so, the entries remaining from that id on are fewer than those that were added.</summary>
+    /// <summary>
+    /// Whether a stream entry at or after this id was deleted. If so, the entries remaining from that id on are fewer than those that were added.
+    /// </summary>
     public bool HasDeletedFrom(StreamId id) => Length > 0 && MaxDeletedId != StreamId.Min && FirstId <= MaxDeletedId && id <= MaxDeletedId;
 
     /// <summary>

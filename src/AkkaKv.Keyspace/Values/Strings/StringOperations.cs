@@ -29,7 +29,8 @@ internal sealed class StringOperations : TypeOperations
 
     internal override void Expand(Database database, Entry entry)
     {
-        // A string migrated from another server needs no conversion. Its encoding follows from its bytes and from a hint about how it was created, which is migrated along with the key's eviction data.
+        // A string migrated from another server needs no conversion. Its encoding follows from its bytes and from a hint about how it was created, which is
+        // migrated along with the key's eviction data.
     }
 
     internal override void Digest(Entry entry, ref ValueDigest digest) => digest.Mix(entry.StringValue);

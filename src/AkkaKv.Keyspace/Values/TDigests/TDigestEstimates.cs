@@ -134,7 +134,9 @@ public static class TDigestEstimates
     /// </summary>
     private static double ExactHalf(Centroid centroid) => centroid.Weight == 1 ? 0.5 : 0;
 
-    /// <summary>Estimates how many observations lie between a t-digest's minimum (or maximum) and a value that is further out than the first (or last) centroid's mean.</summary>
+    /// <summary>
+    /// Estimates how many observations lie between a t-digest's minimum (or maximum) and a value that is further out than the first (or last) centroid's mean.
+    /// </summary>
     private static double WeightInTail(double value, double extreme, Centroid outermost) =>
         value == extreme ? 0.5 : 1 + Scale((outermost.Weight / 2) - 1, extreme, value, outermost.Mean);
 

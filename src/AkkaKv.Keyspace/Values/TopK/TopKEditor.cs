@@ -86,7 +86,10 @@ public readonly ref struct TopKEditor
         return highest;
     }
 
-    /// <summary>As in Redis, an item that sifts down the top-k min-heap passes an item of equal count only in its first step. This order decides which of several items with equal counts is expelled next.</summary>
+    /// <summary>
+    /// As in Redis, an item that sifts down the top-k min-heap passes an item of equal count only in its first step. This order decides which of several items
+    /// with equal counts is expelled next.
+    /// </summary>
     private static void SiftDown(Span<TopKHeapItem> heap, int start)
     {
         var moving = heap[start];

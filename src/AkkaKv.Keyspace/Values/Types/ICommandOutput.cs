@@ -6,7 +6,10 @@ internal interface ICommandOutput
     /// <summary>The writer for commands that are sent unchanged, without batching.</summary>
     ICommandWriter Commands { get; }
 
-    /// <summary>The writer for follow-up commands about the collection element that is added next. Elements are sent in batches, and these commands are held back until that element's batch has been sent.</summary>
+    /// <summary>
+    /// The writer for follow-up commands about the collection element that is added next. Elements are sent in batches, and these commands are held back until
+    /// that element's batch has been sent.
+    /// </summary>
     ICommandWriter AfterBatch { get; }
 
     /// <summary>Writes a whole key as one RESTORE of what <see cref="TypeOperations.Save"/> writes.</summary>

@@ -43,8 +43,14 @@ internal readonly struct ModuleFieldWriter(IValueOutput output)
     }
 }
 
-/// <summary>The fields of one module-type value as read from an RDB file. They must be consumed in order; asking for a kind of field that does not come next throws <see cref="InvalidDataException"/>.</summary>
-/// <remarks>A vector set has millions of saved fields, so fields are packed into byte chunks. Each is stored as its kind, then its numeric bits or string length as a varint, then the string's bytes if it is a string.</remarks>
+/// <summary>
+/// The fields of one module-type value as read from an RDB file. They must be consumed in order; asking for a kind of field that does not come next throws
+/// <see cref="InvalidDataException"/>.
+/// </summary>
+/// <remarks>
+/// A vector set has millions of saved fields, so fields are packed into byte chunks. Each is stored as its kind, then its numeric bits or string length as a
+/// varint, then the string's bytes if it is a string.
+/// </remarks>
 /// <param name="version">The module type's encoding version, from the RDB file.</param>
 internal sealed class ModuleFields(int version)
 {

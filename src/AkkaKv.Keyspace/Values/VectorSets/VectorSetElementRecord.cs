@@ -13,7 +13,10 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
 
     private readonly ReadOnlySpan<byte> _bytes = bytes;
 
-    /// <summary>The vector set's parameters, such as dimensions and quantization, read from the VLOAD record's header. The result is invalid if the record has no header.</summary>
+    /// <summary>
+    /// The vector set's parameters, such as dimensions and quantization, read from the VLOAD record's header. The result is invalid if the record has no
+    /// header.
+    /// </summary>
     public VectorSetParameters Shape => _bytes.Length >= sizeof(VectorRecordHeader) && Head is { Version: Version } head
         ? new VectorSetParameters(head.Dimensions, head.Quantization, head.M, head.ProjectedFrom)
         : default;

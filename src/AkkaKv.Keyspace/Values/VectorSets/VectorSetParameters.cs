@@ -21,7 +21,10 @@ public readonly record struct VectorSetParameters(int Dimensions, Quantization Q
     /// <summary>The largest HNSW link count M, as in Redis.</summary>
     public const int MMax = 4096;
 
-    /// <summary>The largest allowed product of <see cref="ProjectedFrom"/> and <see cref="Dimensions"/>, which is the size of the REDUCE projection matrix. RDB files store one float per matrix element, and projecting a vector takes one step per element.</summary>
+    /// <summary>
+    /// The largest allowed product of <see cref="ProjectedFrom"/> and <see cref="Dimensions"/>, which is the size of the REDUCE projection matrix. RDB files
+    /// store one float per matrix element, and projecting a vector takes one step per element.
+    /// </summary>
     public const int ProjectionCellsMax = 16 * 1024 * 1024;
 
     /// <summary>Whether the vector set's parameters are within their limits.</summary>

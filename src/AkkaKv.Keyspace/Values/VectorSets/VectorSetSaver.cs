@@ -24,7 +24,9 @@ internal static unsafe class VectorSetSaver
     /// <summary>In a saved vector set, the graph parameter M is stored in the bits above the quantization's byte.</summary>
     public const int MShift = 8;
 
-    /// <summary>In a saved vector set, a graph node's format version is stored in the bits above its level. Version 0 does not record each layer's longest link.</summary>
+    /// <summary>
+    /// In a saved vector set, a graph node's format version is stored in the bits above its level. Version 0 does not record each layer's longest link.
+    /// </summary>
     public const int NodeVersionShift = 24;
 
     public const int NodeVersion = 1;

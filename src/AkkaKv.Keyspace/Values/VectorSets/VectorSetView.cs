@@ -46,7 +46,10 @@ public readonly unsafe ref struct VectorSetView
 
     private OrderStatisticTree Names => new(&_root->Names, null!);
 
-    /// <summary>Returns a number that identifies this vector set uniquely within the process. The number stays the same when the set changes or moves in memory, and is not saved.</summary>
+    /// <summary>
+    /// Returns a number that identifies this vector set uniquely within the process. The number stays the same when the set changes or moves in memory, and is
+    /// not saved.
+    /// </summary>
     public long GetIdentity() => _root->Identity != 0 ? _root->Identity : _root->Identity = Interlocked.Increment(ref _lastIdentity);
 
     /// <summary>Finds an element in O(log n).</summary>

@@ -50,7 +50,9 @@ internal sealed class AofRewrite(
 
     /// <summary>Begins an AOF rewrite between two commands. If that is not possible now, schedules the rewrite and returns false.</summary>
     /// <param name="kind">Selects where the commands executed during the AOF rewrite are written.</param>
-    /// <param name="stream">The stream to the append-only file, which continues in a new increment; used only with <see cref="AofRewriteKind.Continued"/>.</param>
+    /// <param name="stream">
+    /// The stream to the append-only file, which continues in a new increment; used only with <see cref="AofRewriteKind.Continued"/>.
+    /// </param>
     public bool TryBegin(AofRewriteKind kind, AofStream? stream)
     {
         if (context.Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)

@@ -28,7 +28,9 @@ internal sealed class AofStream
     /// <param name="machine">Provides the clock and the worker threads.</param>
     /// <param name="file">The file to append to.</param>
     /// <param name="policy">The <c>appendfsync</c> setting.</param>
-    /// <param name="changed">Called on another thread when the append-only file's writer reaches an offset that is being waited for, and when a disk error appears or clears.</param>
+    /// <param name="changed">
+    /// Called on another thread when the append-only file's writer reaches an offset that is being waited for, and when a disk error appears or clears.
+    /// </param>
     public AofStream(Machine machine, IAofFile file, FsyncPolicy policy, Action changed)
     {
         _queue.Start(0);

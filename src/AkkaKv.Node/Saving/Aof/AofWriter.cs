@@ -51,14 +51,19 @@ internal sealed class AofWriter
     private int _policy;
     private bool _isFsyncSuspended;
 
-    /// <summary>Whether the worker owns the append-only file. It does so from one step to the next until it sleeps, and permanently after closing the file. Guarded by <see cref="_work"/>.</summary>
+    /// <summary>
+    /// Whether the worker owns the append-only file. It does so from one step to the next until it sleeps, and permanently after closing the file. Guarded by
+    /// <see cref="_work"/>.
+    /// </summary>
     private bool _workerHasFile;
 
     /// <param name="machine">Provides the clock and the worker threads.</param>
     /// <param name="stream">The stream of commands. The append-only file gets the bytes that are appended from now on.</param>
     /// <param name="file">The file to append to.</param>
     /// <param name="policy">The <c>appendfsync</c> setting.</param>
-    /// <param name="changed">Called on the writing thread when a write or fsync completes while a client waits for it (<see cref="Await"/>), and when a disk error appears or clears.</param>
+    /// <param name="changed">
+    /// Called on the writing thread when a write or fsync completes while a client waits for it (<see cref="Await"/>), and when a disk error appears or clears.
+    /// </param>
     public AofWriter(Machine machine, ReplicationBuffer stream, IAofFile file, FsyncPolicy policy, Action changed)
     {
         (_clock, _workers, _policy, _changed) = (machine.Clock, machine.Workers, (int)policy, changed);
@@ -229,7 +234,10 @@ internal sealed class AofWriter
         }
     }
 
-    /// <summary>Stops delaying writes for batching, and reports every completed write and fsync, until <see cref="AwaitNothing"/>. The caller must check the written and fsynced offsets afterwards.</summary>
+    /// <summary>
+    /// Stops delaying writes for batching, and reports every completed write and fsync, until <see cref="AwaitNothing"/>. The caller must check the written and
+    /// fsynced offsets afterwards.
+    /// </summary>
     public void Await()
     {
         if (Interlocked.Exchange(ref _isAwaited, 1) == 0 && Volatile.Read(ref _state) == Gathering)

@@ -108,7 +108,9 @@ internal sealed class NodeAof
         effects.On(Setting.AofRewriteMinSize, size => _schedule.MinSize = size);
     }
 
-    /// <summary>Called after a full resynchronisation has replaced the data. The append-only files hold the previous replication history until they are rewritten.</summary>
+    /// <summary>
+    /// Called after a full resynchronisation has replaced the data. The append-only files hold the previous replication history until they are rewritten.
+    /// </summary>
     public void DataReplaced()
     {
         if (_state == AofState.Off)

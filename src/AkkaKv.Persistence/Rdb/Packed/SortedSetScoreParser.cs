@@ -3,7 +3,9 @@ using AkkaKv.Keyspace.Values;
 
 namespace AkkaKv.Persistence.Rdb.Packed;
 
-/// <summary>Parses the sorted set scores that an RDB stores as text. It accepts a decimal number, with or without an exponent, or an infinity, as C's strtod reads them.</summary>
+/// <summary>
+/// Parses the sorted set scores that an RDB stores as text. It accepts a decimal number, with or without an exponent, or an infinity, as C's strtod reads them.
+/// </summary>
 internal static class SortedSetScoreParser
 {
     /// <summary>Parses the whole text as a sorted set's score. Returns false for anything else, including "nan".</summary>

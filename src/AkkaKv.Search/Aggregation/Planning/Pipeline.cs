@@ -16,7 +16,10 @@ namespace AkkaKv.Search.Aggregation.Planning;
 /// <param name="HasScore">Whether a score column follows the distance columns.</param>
 internal sealed record Pipeline(PipelineStage[] Stages, LoadStep[] LateLoads, PipelineOutput[] Outputs, int Distances, bool HasScore)
 {
-    /// <summary>The index of the rank column, which holds a row's KNN distance, its position after an earlier sort, or zero. Together with <see cref="KeyColumn"/> it orders all rows, whichever shard or index found them first.</summary>
+    /// <summary>
+    /// The index of the rank column, which holds a row's KNN distance, its position after an earlier sort, or zero. Together with <see cref="KeyColumn"/> it
+    /// orders all rows, whichever shard or index found them first.
+    /// </summary>
     public const int RankColumn = 0;
 
     /// <summary>The column with the document's key, or with the encoded values of a group.</summary>
@@ -57,7 +60,9 @@ internal sealed record LoadAllStep(int Column, HashSet<string> Excluded) : LoadS
 internal abstract record PipelineStageTerminator;
 
 /// <summary>Ends a pipeline stage by applying SORTBY and LIMIT.</summary>
-/// <param name="Keys">The SORTBY keys. Rows that are equal in these are ordered by their rank (KNN distance or earlier sort position), and then by their key.</param>
+/// <param name="Keys">
+/// The SORTBY keys. Rows that are equal in these are ordered by their rank (KNN distance or earlier sort position), and then by their key.
+/// </param>
 /// <param name="Offset">The number of sorted rows to skip.</param>
 /// <param name="Count">The number of rows to keep after the offset; null for all.</param>
 /// <param name="IsNearest">Whether the sort picks KNN's k nearest rows across all shards; the other rows then do not count as matches.</param>

@@ -54,7 +54,9 @@ internal class DistinctReducer(int column, AggregationBudget budget) : Reducer(c
         return new ReducerState((int)reader.Read().Number, reader.Read(), Value.Of(_occurrences[pair]));
     }
 
-    /// <summary>Calls <paramref name="visit"/> with each distinct value and its number of occurrences, group by group, and within a group in ascending order of value.</summary>
+    /// <summary>
+    /// Calls <paramref name="visit"/> with each distinct value and its number of occurrences, group by group, and within a group in ascending order of value.
+    /// </summary>
     protected IEnumerable<WorkStep> VisitInOrder(Action<ReducerState> visit)
     {
         budget.Take(2L * Unsafe.SizeOf<GroupValueSortKey>() * _pairs.Count);

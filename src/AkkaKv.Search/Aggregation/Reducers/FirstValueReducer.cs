@@ -5,7 +5,10 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Reducers;
 
-/// <summary>The FIRST_VALUE reducer of FT.AGGREGATE. Without BY, or among rows that tie, it takes the row with the lowest rank (KNN distance or earlier sort position), and then the lowest key.</summary>
+/// <summary>
+/// The FIRST_VALUE reducer of FT.AGGREGATE. Without BY, or among rows that tie, it takes the row with the lowest rank (KNN distance or earlier sort position),
+/// and then the lowest key.
+/// </summary>
 internal sealed class FirstValueReducer(int column, SortColumn? by, AggregationBudget budget) : Reducer(column)
 {
     // For each group, the encoded sort value, rank, key and result of the first row so far.

@@ -6,7 +6,10 @@ namespace AkkaKv.Search.Aggregation.Reducers;
 /// <summary>Part of a reducer's state for a group, as sent by one shard. Each reducer defines the meaning of the values.</summary>
 internal readonly record struct ReducerState(int Group, Value First, Value Second = default, Value Third = default, Value Fourth = default);
 
-/// <summary>Computes one REDUCE clause of FT.AGGREGATE for all groups. Its result does not depend on the order of the rows or on how they are split among shards, apart from the rounding of sums.</summary>
+/// <summary>
+/// Computes one REDUCE clause of FT.AGGREGATE for all groups. Its result does not depend on the order of the rows or on how they are split among shards, apart
+/// from the rounding of sums.
+/// </summary>
 /// <param name="column">The column of the property to reduce.</param>
 internal abstract class Reducer(int column)
 {

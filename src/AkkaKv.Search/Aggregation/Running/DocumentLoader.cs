@@ -9,7 +9,10 @@ using AkkaKv.Search.Text;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>Loads documents' values into the rows that enter an FT.AGGREGATE pipeline. It reads a document's key from the database only if the index lacks a value that the row needs.</summary>
+/// <summary>
+/// Loads documents' values into the rows that enter an FT.AGGREGATE pipeline. It reads a document's key from the database only if the index lacks a value that
+/// the row needs.
+/// </summary>
 internal sealed class DocumentLoader(Pipeline pipeline, SearchIndex index, long nowMs, QueryWorkMeter meter)
 {
     private readonly DocumentReader _reader = new(index.Database, index.Definition, nowMs, meter);

@@ -14,7 +14,10 @@ internal abstract class RowCollector
     /// <summary>The number of rows that the collector outputs, after <see cref="Finish"/>.</summary>
     public abstract int Count { get; }
 
-    /// <summary>Counts a row towards the total, and returns whether the row is to be kept. If so, the caller must load the fields that only kept rows need, and then call <see cref="Add"/>.</summary>
+    /// <summary>
+    /// Counts a row towards the total, and returns whether the row is to be kept. If so, the caller must load the fields that only kept rows need, and then
+    /// call <see cref="Add"/>.
+    /// </summary>
     public virtual bool Offer(Value[] row) => true;
 
     /// <summary>Adds the current row, whose bytes are overwritten after the call.</summary>

@@ -75,7 +75,9 @@ internal sealed unsafe class NameTable<TValue>
         block.FreeBlocks(_heap);
     }
 
-    /// <summary>Continues an incremental resize of the hash table, which otherwise advances only when the table is changed. Returns false if no resize is in progress.</summary>
+    /// <summary>
+    /// Continues an incremental resize of the hash table, which otherwise advances only when the table is changed. Returns false if no resize is in progress.
+    /// </summary>
     public bool ResizeSome()
     {
         bool isResizing = _table.IsResizing;

@@ -232,7 +232,9 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         return true;
     }
 
-    /// <summary>Merges a child node with its next sibling, but only if a quarter of the merged node stays free, so that the next insertion does not split it again.</summary>
+    /// <summary>
+    /// Merges a child node with its next sibling, but only if a quarter of the merged node stays free, so that the next insertion does not split it again.
+    /// </summary>
     private bool TryMerge(TreeNode* parent, int index)
     {
         if (index < 0 || index + 1 == parent->Count)

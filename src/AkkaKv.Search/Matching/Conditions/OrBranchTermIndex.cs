@@ -13,7 +13,8 @@ internal sealed class OrBranchTermIndex
 
     private const int UnitsPerTerm = 3;
 
-    // Maps each term name to a linked list of the OR alternatives that require the term. The value is the position, counted from 1, of the list's most recently added element.
+    // Maps each term name to a linked list of the OR alternatives that require the term. The value is the position, counted from 1, of the list's most recently
+    // added element.
     private readonly Dictionary<byte[], int>.AlternateLookup<ReadOnlySpan<byte>> _chains;
     private readonly List<(int Alternative, int Previous)> _links = [];
     private readonly List<int> _withoutTerms = [];

@@ -127,7 +127,10 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
         Candidates = IsWorthIt() ? CandidateSource.OfTerms(Context.Terms, terms, documents, Context.Meter) : null;
     }
 
-    /// <summary>Skips terms at the front of <paramref name="rest"/> until one matches the pattern, and returns that term's occurrences. Returns an empty span if no matching term is left.</summary>
+    /// <summary>
+    /// Skips terms at the front of <paramref name="rest"/> until one matches the pattern, and returns that term's occurrences. Returns an empty span if no
+    /// matching term is left.
+    /// </summary>
     protected ReadOnlySpan<ulong> TakeSelected(scoped ref ReadOnlySpan<ulong> rest, bool isInText)
     {
         while (!rest.IsEmpty)

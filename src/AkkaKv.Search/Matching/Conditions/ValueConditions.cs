@@ -61,7 +61,8 @@ internal sealed class CircleCondition(MatchContext context, CircleNode node) : N
 
 internal sealed class VectorRangeCondition(MatchContext context, VectorRangeNode node) : Condition(context, node.Weight)
 {
-    // A VECTOR_RANGE clause is estimated to match the number of vectors divided by this constant. If another condition has fewer candidates, the query reads those instead of searching the HNSW graph.
+    // A VECTOR_RANGE clause is estimated to match the number of vectors divided by this constant. If another condition has fewer candidates, the query reads
+    // those instead of searching the HNSW graph.
     private const int GraphShare = 16;
 
     private readonly VectorQuery _query = new(context.Index.VectorsOf(node.Field), node.Vector);

@@ -145,7 +145,9 @@ internal sealed class DataScenarios(ArgumentPool pool, SessionOptions options)
         return [pool.Chance(50) ? Of(wait) : Of(wait, $"GET {Tag()}nothing", "ECHO behind")];
     }
 
-    /// <summary>Generates requests whose replies are turned off with CLIENT REPLY. The last request gets a reply, which shows that the others were executed.</summary>
+    /// <summary>
+    /// Generates requests whose replies are turned off with CLIENT REPLY. The last request gets a reply, which shows that the others were executed.
+    /// </summary>
     public IEnumerable<SessionStep> Silent()
     {
         string[] unanswered = [$"INCR {Counter()}", $"MSET {Counter()} 1 {Counter()} 2", "NONSENSE", "SELECT 1", "SELECT 0", "PING", "CLIENT SETNAME silent",

@@ -26,7 +26,8 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
     public SessionDifference? Missing =>
         _replies.TryPeek(out var next) ? Difference($"no reply to {next.Request?.Name}", $"{next.Request}", next.Reply, "nothing")
         : AtSingle.IsClosed ? (AtRouter.IsClosed ? null : Difference("not closed", "the end of the connection", "closed", "open"))
-        : Pushes.Missing is { } push ? Difference("no push", "a push", push, "nothing") with { IsDocumented = options.Disturbance == ClusterDisturbance.Crashes }
+        : Pushes.Missing is { } push
+            ? Difference("no push", "a push", push, "nothing") with { IsDocumented = options.Disturbance == ClusterDisturbance.Crashes }
         : null;
 
     /// <summary>Reads from the single server, and returns the first reply.</summary>
@@ -119,7 +120,8 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
         (options.Disturbance != ClusterDisturbance.None && request?.Name == "EXEC" && Rules.HasWatched && reply.Value.IsNull)
         || (options.HasRouter && Rules.HasReceivedNoAuth && single.HasLostPassword
             && (reply.Text.StartsWith("-NOAUTH", StringComparison.Ordinal) || reply.Text.Contains("unauthenticated", StringComparison.Ordinal)))
-        || (options.Disturbance == ClusterDisturbance.Handovers && request?.Name == "WAIT" && reply.Text.StartsWith("-UNKNOWNOUTCOME", StringComparison.Ordinal))
+        || (options.Disturbance == ClusterDisturbance.Handovers && request?.Name == "WAIT"
+            && reply.Text.StartsWith("-UNKNOWNOUTCOME", StringComparison.Ordinal))
         || (options.Disturbance == ClusterDisturbance.Crashes && reply.Value.IsError && reply.Value.Text.Split(' ')[0] is "UNKNOWNOUTCOME" or "TRYAGAIN");
 
     private SessionDifference Difference(string kind, string subject, object expected, object actual) =>

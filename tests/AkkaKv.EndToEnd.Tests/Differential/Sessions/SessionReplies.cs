@@ -21,7 +21,8 @@ internal static class SessionReplies
                 return value.Text.Split(' ')[0];
             }
 
-            // Drop the prefix that this CLIENT TRACKING error names. If several existing prefixes overlap with the new one, the servers may name different ones.
+            // Drop the prefix that this CLIENT TRACKING error names. If several existing prefixes overlap with the new one, the servers may name different
+            // ones.
             return reply.Text.Split("with an existing prefix")[0];
         }
 

@@ -6,7 +6,9 @@ namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 /// </summary>
 internal sealed class SessionRun(ISessionServer singleServer, ISessionServer routerServer, SessionOptions options) : IDisposable
 {
-    /// <summary>The commands that can change whether a connection receives broadcast cache invalidations, which are sent only at the end of a pipeline.</summary>
+    /// <summary>
+    /// The commands that can change whether a connection receives broadcast cache invalidations, which are sent only at the end of a pipeline.
+    /// </summary>
     private static readonly string[] ChangeDelivery = ["RESET", "QUIT", "HELLO", "SUBSCRIBE", "UNSUBSCRIBE", "PSUBSCRIBE", "PUNSUBSCRIBE", "SSUBSCRIBE",
         "SUNSUBSCRIBE"];
 

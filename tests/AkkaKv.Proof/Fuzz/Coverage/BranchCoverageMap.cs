@@ -4,7 +4,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Proof.Fuzz.Coverage;
 
-/// <summary>Records which branches of the instrumented assemblies were taken, and roughly how often. The fuzzer uses this to keep mutating inputs that reach new code.</summary>
+/// <summary>
+/// Records which branches of the instrumented assemblies were taken, and roughly how often. The fuzzer uses this to keep mutating inputs that reach new code.
+/// </summary>
 internal sealed unsafe class BranchCoverageMap
 {
     private const int Size = 1 << 16;

@@ -13,7 +13,11 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes the clauses of FT.AGGREGATE, one argument per line. A request must be refused, or get the same answer directly from the index as from merging a shard's partial result. Input bytes after a zero byte are (step, value) pairs that corrupt the partial result; the merge must then fail or give a complete reply.</summary>
+/// <summary>
+/// Fuzzes the clauses of FT.AGGREGATE, one argument per line. A request must be refused, or get the same answer directly from the index as from merging a
+/// shard's partial result. Input bytes after a zero byte are (step, value) pairs that corrupt the partial result; the merge must then fail or give a complete
+/// reply.
+/// </summary>
 internal sealed class AggregateTarget : IFuzzTarget
 {
     public const string TargetName = "aggregate";

@@ -8,7 +8,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes the startup replay of append-only files, and the parsing of AOF manifests. Truncating a file at the end of its valid prefix must give a valid file with the same keys.</summary>
+/// <summary>
+/// Fuzzes the startup replay of append-only files, and the parsing of AOF manifests. Truncating a file at the end of its valid prefix must give a valid file
+/// with the same keys.
+/// </summary>
 internal sealed class AofTarget : IFuzzTarget
 {
     public const string TargetName = "aof";

@@ -5,7 +5,10 @@ using AkkaKv.Keyspace.Values.Json.Paths;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes JSON paths. A path must be refused with an error position, or return matches. Following a match's reported location, by position or by name, must lead to the same value.</summary>
+/// <summary>
+/// Fuzzes JSON paths. A path must be refused with an error position, or return matches. Following a match's reported location, by position or by name, must
+/// lead to the same value.
+/// </summary>
 internal sealed class JsonPathTarget : IFuzzTarget
 {
     public const string TargetName = "jsonpath";

@@ -7,7 +7,11 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes node-to-node traffic: raw bytes from unauthenticated peers, and messages from authenticated ones. The input's first byte selects a message type to decode, or sends the bytes to the remoting port. A message must be decoded, or be refused with an exception that drops only that message. The port must keep working afterwards.</summary>
+/// <summary>
+/// Fuzzes node-to-node traffic: raw bytes from unauthenticated peers, and messages from authenticated ones. The input's first byte selects a message type to
+/// decode, or sends the bytes to the remoting port. A message must be decoded, or be refused with an exception that drops only that message. The port must keep
+/// working afterwards.
+/// </summary>
 internal sealed class RemotingTarget : IFuzzTarget
 {
     public const string TargetName = "remoting";

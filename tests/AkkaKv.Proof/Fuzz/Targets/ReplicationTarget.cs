@@ -91,7 +91,8 @@ internal sealed class ReplicationTarget : IFuzzTarget
                 break;
             }
         }
-        // Omit the input position if the replication link was dropped, because the amount of invalid input consumed depends on how the bytes were split. The position at which the command stream starts must be the same for every split.
+        // Omit the input position if the replication link was dropped, because the amount of invalid input consumed depends on how the bytes were split. The
+        // position at which the command stream starts must be the same for every split.
         return link.State == UpstreamState.Waiting ? seen.ToString() : $"{seen}{loaded} then {link.State} at {at}";
     }
 

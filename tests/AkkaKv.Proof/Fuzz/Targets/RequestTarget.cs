@@ -73,7 +73,10 @@ internal sealed class RequestTarget : IFuzzTarget
         yield return [.. Enumerable.Range(1, length)];
     }
 
-    /// <summary>Feeds the input to the request parser in chunks that end at the given offsets, and describes the results. Unconsumed bytes stay at the front of the buffer, as they do in the server.</summary>
+    /// <summary>
+    /// Feeds the input to the request parser in chunks that end at the given offsets, and describes the results. Unconsumed bytes stay at the front of the
+    /// buffer, as they do in the server.
+    /// </summary>
     private static string Parse(byte[] input, int[] ends, bool unauthenticated)
     {
         var parser = new RequestParser { Unauthenticated = unauthenticated };

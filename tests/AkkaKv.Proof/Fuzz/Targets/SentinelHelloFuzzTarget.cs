@@ -5,7 +5,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes the messages between sentinels: AkkaKv's own, and Redis's on <c>__sentinel__:hello</c>. Each must be refused, or decode to a value that survives a round trip. The input's first byte selects the kind of message.</summary>
+/// <summary>
+/// Fuzzes the messages between sentinels: AkkaKv's own, and Redis's on <c>__sentinel__:hello</c>. Each must be refused, or decode to a value that survives a
+/// round trip. The input's first byte selects the kind of message.
+/// </summary>
 internal sealed class SentinelHelloFuzzTarget : IFuzzTarget
 {
     public const string TargetName = "hello";

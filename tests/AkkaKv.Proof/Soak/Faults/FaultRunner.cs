@@ -7,7 +7,10 @@ namespace AkkaKv.Proof.Soak.Faults;
 /// <summary>Injects one fault after another until the time is over. After each, the topology must recover by itself.</summary>
 internal sealed class FaultRunner(SoakTestCluster topology, RandomFaultPicker menu, TopologyWatch watch, Timeline timeline, RunClock clock, Random random)
 {
-    /// <summary>How long the cluster may take after a fault is healed to have one master with all replicas caught up. The limit is generous, because the machine may be busy.</summary>
+    /// <summary>
+    /// How long the cluster may take after a fault is healed to have one master with all replicas caught up. The limit is generous, because the machine may be
+    /// busy.
+    /// </summary>
     public static readonly TimeSpan RestMax = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(50);

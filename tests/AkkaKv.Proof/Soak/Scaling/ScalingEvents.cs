@@ -3,7 +3,9 @@ using AkkaKv.Proof.Soak.Topology;
 
 namespace AkkaKv.Proof.Soak.Scaling;
 
-/// <summary>Scales a test cluster by starting and stopping data nodes in groups of three, as an operator would. Between these steps it kills processes.</summary>
+/// <summary>
+/// Scales a test cluster by starting and stopping data nodes in groups of three, as an operator would. Between these steps it kills processes.
+/// </summary>
 internal sealed class ScalingEvents(ScalingTopology topology, Timeline timeline, RunClock clock, Random random)
 {
     /// <summary>The fewest data nodes per shard that still have a quorum while one is down.</summary>

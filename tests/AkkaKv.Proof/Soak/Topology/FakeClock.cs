@@ -3,7 +3,9 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Proof.Soak.Topology;
 
-/// <summary>Gives one process an adjustable wall clock, using libfaketime if it is installed. The monotonic clock is unaffected, as it is when a real clock is set.</summary>
+/// <summary>
+/// Gives one process an adjustable wall clock, using libfaketime if it is installed. The monotonic clock is unaffected, as it is when a real clock is set.
+/// </summary>
 /// <param name="file">Holds the clock skew; the process rereads it every second.</param>
 internal sealed class FakeClock(string file)
 {

@@ -9,7 +9,10 @@ namespace AkkaKv.Proof.Soak.Watching;
 /// <param name="ToUs">When the master was last seen stable in this term, in microseconds.</param>
 internal sealed record ObservedMasterTerm(string Master, string History, long FromUs, long ToUs);
 
-/// <summary>Groups polls of the nodes' roles into terms, which are periods with one stable master. Acknowledged writes may be lost between two terms, but never within one.</summary>
+/// <summary>
+/// Groups polls of the nodes' roles into terms, which are periods with one stable master. Acknowledged writes may be lost between two terms, but never within
+/// one.
+/// </summary>
 /// <param name="nodes">The number of data nodes. A sample is stable only if all of them have caught up.</param>
 internal sealed class ObservedMasterTermLog(int nodes)
 {

@@ -52,7 +52,9 @@ internal sealed class KeyGroup : ICheckedKeys
         }
     }
 
-    /// <summary>Checks the part of a request that concerns this group of keys. <paramref name="expected"/> is null if the reply reveals nothing about that part.</summary>
+    /// <summary>
+    /// Checks the part of a request that concerns this group of keys. <paramref name="expected"/> is null if the reply reveals nothing about that part.
+    /// </summary>
     public void CheckPart(RequestResult answer, Request part, RespValue? expected)
     {
         if (IsUnchecked || (answer.Outcome != RequestOutcome.Executed && !part.IsWrite))

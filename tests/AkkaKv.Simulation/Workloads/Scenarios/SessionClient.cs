@@ -2,7 +2,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>A client that simulates login sessions, one at a time. It keeps each session key alive by renewing its TTL, and finally removes the TTL or lets the key expire.</summary>
+/// <summary>
+/// A client that simulates login sessions, one at a time. It keeps each session key alive by renewing its TTL, and finally removes the TTL or lets the key
+/// expire.
+/// </summary>
 internal sealed class SessionClient(WorkloadContext context, SimulationRandom random, bool isField)
 {
     private readonly Client _client = new(context, random, "sessions");

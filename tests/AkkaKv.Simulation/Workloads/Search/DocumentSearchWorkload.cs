@@ -33,7 +33,9 @@ internal sealed class DocumentSearchWorkload(WorkloadContext context, Simulation
 
     private string Prefix => $"{WorkloadContext.KeyPrefix}-{Index}";
 
-    /// <summary>Query conditions that every document meets. They only slow the query down, because so few documents would otherwise be searched in a single step.</summary>
+    /// <summary>
+    /// Query conditions that every document meets. They only slow the query down, because so few documents would otherwise be searched in a single step.
+    /// </summary>
     public static string Ballast(int count) => string.Concat(Enumerable.Range(1_000, count).Select(position => $" -@position:[{position} {position}]"));
 
     public void Start()

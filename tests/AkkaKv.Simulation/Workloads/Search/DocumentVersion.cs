@@ -11,7 +11,10 @@ internal sealed class DocumentVersion(long number, OrderedTimestamp sent)
 
     public static IReadOnlyList<string> Fruits { get; } = ["apple", "pear", "plum", "fig", "lime"];
 
-    /// <summary>The bytes of the FLOAT32 value 32.0, used as the query vector. A document's distance from it grows with <see cref="Position"/>. Requests are strings, so all vector bytes must be ASCII.</summary>
+    /// <summary>
+    /// The bytes of the FLOAT32 value 32.0, used as the query vector. A document's distance from it grows with <see cref="Position"/>. Requests are strings, so
+    /// all vector bytes must be ASCII.
+    /// </summary>
     public static string Origin => "\0\0\0B";
 
     public long Number => number;

@@ -75,7 +75,10 @@ internal sealed class TestClient : ISessionHost
         return Received();
     }
 
-    /// <summary>Sends a request like <see cref="DoMany"/> while a script is busy (inside <see cref="FakeServer.WhileBusy"/>). Spaces separate the arguments, and the replies are returned as text.</summary>
+    /// <summary>
+    /// Sends a request like <see cref="DoMany"/> while a script is busy (inside <see cref="FakeServer.WhileBusy"/>). Spaces separate the arguments, and the
+    /// replies are returned as text.
+    /// </summary>
     public string[] LineWhileBusy(string line)
     {
         LastResult = _node.Engine.ExecuteWhileBusy(Session, Parse(line.Split(' ')), _node.NowMs);

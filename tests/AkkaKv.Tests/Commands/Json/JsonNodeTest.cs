@@ -3,7 +3,10 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Json;
 
-/// <summary>The base class for JSON command tests, with a data node that holds a document at the key <c>j</c>. Backticks stand for double quotes in documents, requests and replies.</summary>
+/// <summary>
+/// The base class for JSON command tests, with a data node that holds a document at the key <c>j</c>. Backticks stand for double quotes in documents, requests
+/// and replies.
+/// </summary>
 public abstract class JsonNodeTest : IDisposable
 {
     private protected TestNode Node { get; } = new();

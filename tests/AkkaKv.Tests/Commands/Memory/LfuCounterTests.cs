@@ -74,7 +74,8 @@ public sealed class LfuCounterTests
         Assert.Equal(255, LfuCounter.At(LfuCounter.Used(clock, NowMs, 0, 0, 0), NowMs, 0));
     }
 
-    // The expected LFU counter values come from the table in redis.conf. With the default factor of 10, the counter is about 10 after 100 hits, 18 after 1000 and 142 after 100,000, and saturates after a million.
+    // The expected LFU counter values come from the table in redis.conf. With the default factor of 10, the counter is about 10 after 100 hits, 18 after 1000
+    // and 142 after 100,000, and saturates after a million.
     [Theory]
     [InlineData(100, 7, 14)]
     [InlineData(1_000, 14, 23)]

@@ -5,7 +5,10 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace.Hashes;
 
-/// <summary>Applies the same operations to stored hashes in two databases and to plain dictionaries, so that they can be compared. The store's allocator detects misuse of freed memory.</summary>
+/// <summary>
+/// Applies the same operations to stored hashes in two databases and to plain dictionaries, so that they can be compared. The store's allocator detects misuse
+/// of freed memory.
+/// </summary>
 internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
 {
     private readonly Random _random = new(seed);

@@ -5,7 +5,10 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace.Lists;
 
-/// <summary>Applies the same operations to stored lists in two databases and to plain .NET lists, so that they can be compared. The store's allocator detects misuse of freed memory.</summary>
+/// <summary>
+/// Applies the same operations to stored lists in two databases and to plain .NET lists, so that they can be compared. The store's allocator detects misuse of
+/// freed memory.
+/// </summary>
 internal sealed class ModelledLists(int seed, int lengthWanted) : IDisposable
 {
     private readonly Random _random = new(seed);

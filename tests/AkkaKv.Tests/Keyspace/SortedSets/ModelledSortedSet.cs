@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Tests.Keyspace.SortedSets;
 
-/// <summary>Applies the same operations to a stored sorted set and to a plain dictionary, so that they can be compared. The store's allocator detects misuse of freed memory.</summary>
+/// <summary>
+/// Applies the same operations to a stored sorted set and to a plain dictionary, so that they can be compared. The store's allocator detects misuse of freed
+/// memory.
+/// </summary>
 internal sealed class ModelledSortedSet : IDisposable
 {
     private readonly Dictionary<string, double> _scores = [];

@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Tests.Keyspace.SortedSets;
 
-/// <summary>Applies the same operations to the tree behind large sorted sets and to a plain sorted list, so that they can be compared. The tree's allocator detects misuse of freed memory.</summary>
+/// <summary>
+/// Applies the same operations to the tree behind large sorted sets and to a plain sorted list, so that they can be compared. The tree's allocator detects
+/// misuse of freed memory.
+/// </summary>
 internal sealed unsafe class ModelledTree : IDisposable
 {
     private static readonly Comparer<(double Score, byte[] Member)> Order = Comparer<(double Score, byte[] Member)>.Create((left, right) =>

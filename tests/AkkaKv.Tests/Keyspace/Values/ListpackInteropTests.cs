@@ -5,7 +5,9 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace.Values;
 
-/// <summary>Compares our listpack encoding with Redis's. The same elements are stored in a hash on a real redis-server, whose DUMP reveals its listpack.</summary>
+/// <summary>
+/// Compares our listpack encoding with Redis's. The same elements are stored in a hash on a real redis-server, whose DUMP reveals its listpack.
+/// </summary>
 public sealed class ListpackInteropTests
 {
     private const string DumpAsHex =

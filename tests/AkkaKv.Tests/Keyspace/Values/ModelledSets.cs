@@ -7,7 +7,9 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace.Values;
 
-/// <summary>Applies the same operations to stored sets and to plain .NET sets, so that they can be compared. The store's allocator detects misuse of freed memory.</summary>
+/// <summary>
+/// Applies the same operations to stored sets and to plain .NET sets, so that they can be compared. The store's allocator detects misuse of freed memory.
+/// </summary>
 internal sealed class ModelledSets : IDisposable
 {
     private const int KeyCount = 5;

@@ -64,7 +64,10 @@ internal sealed class SampleVectorSet : IDisposable
         return found / (10.0 * queries);
     }
 
-    /// <summary>Checks that every link in the HNSW graph is bidirectional and has the right distance. Returns how many elements are reachable from the entry point on layer 0.</summary>
+    /// <summary>
+    /// Checks that every link in the HNSW graph is bidirectional and has the right distance. Returns how many elements are reachable from the entry point on
+    /// layer 0.
+    /// </summary>
     public unsafe int CheckGraph()
     {
         var graph = &VectorSetRoot.Of(Entry.Block)->Graph;

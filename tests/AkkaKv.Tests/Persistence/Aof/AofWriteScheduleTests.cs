@@ -8,7 +8,8 @@ public sealed class AofWriteScheduleTests
     [Fact]
     public void Always_fsyncs_a_block_before_it_writes_the_next() =>
         Assert.Equal(
-            AofWriterStep.Fsync, new AofWriteSchedule { Policy = FsyncPolicy.Always }.Next(nowMs: 0, waitingBytes: 1, hasUnsynced: true, isUrgent: false, out _));
+            AofWriterStep.Fsync,
+            new AofWriteSchedule { Policy = FsyncPolicy.Always }.Next(nowMs: 0, waitingBytes: 1, hasUnsynced: true, isUrgent: false, out _));
 
     [Fact]
     public void Always_writes_and_fsyncs_at_once()

@@ -5,7 +5,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Search.Recorded;
 
-/// <summary>A RESP2 reply in a common form, whether it comes from the recording of Redis Stack or from our node. Each character of <see cref="Text"/> represents one byte.</summary>
+/// <summary>
+/// A RESP2 reply in a common form, whether it comes from the recording of Redis Stack or from our node. Each character of <see cref="Text"/> represents one
+/// byte.
+/// </summary>
 internal sealed record RecordedReply(RespKind Kind, string Text, RecordedReply[] Items)
 {
     public bool IsError => Kind == RespKind.Error;

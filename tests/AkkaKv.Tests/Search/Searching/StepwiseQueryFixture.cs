@@ -10,7 +10,10 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Search.Searching;
 
-/// <summary>A search index, separate from the node's own indexes, whose queries the test runs step by step. Spaces separate arguments, and a tilde stands for a space inside an argument.</summary>
+/// <summary>
+/// A search index, separate from the node's own indexes, whose queries the test runs step by step. Spaces separate arguments, and a tilde stands for a space
+/// inside an argument.
+/// </summary>
 internal sealed class StepwiseQueryFixture : IDisposable
 {
     private readonly TestNode _node = new();

@@ -6,7 +6,9 @@ using AkkaKv.Search.Vectors;
 
 namespace AkkaKv.Tests.Search.Vectors;
 
-/// <summary>A vector index for tests, with its own memory heap and a seeded generator of clustered vectors. It also tracks which documents have a vector.</summary>
+/// <summary>
+/// A vector index for tests, with its own memory heap and a seeded generator of clustered vectors. It also tracks which documents have a vector.
+/// </summary>
 internal sealed class SampleVectorField : IDisposable
 {
     private readonly double[][] _centres;

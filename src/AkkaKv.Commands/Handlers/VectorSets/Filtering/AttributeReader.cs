@@ -29,7 +29,10 @@ internal static class AttributeReader
         return -1;
     }
 
-    /// <summary>Reads the JSON value at a position and returns where it ends; strings keep their escapes. Filters do not support objects, so an object, or an array that contains one, returns -1.</summary>
+    /// <summary>
+    /// Reads the JSON value at a position and returns where it ends; strings keep their escapes. Filters do not support objects, so an object, or an array that
+    /// contains one, returns -1.
+    /// </summary>
     public static int Read(ReadOnlySpan<byte> json, int at, out FilterValue value)
     {
         if (!Is(json, at, '['))

@@ -27,7 +27,9 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
     private int _unescapedLength;
     private long _stepsLeft = StepsBase;
 
-    /// <summary>Whether the filtered search has exceeded its work limit. The filter rejects every element after that, so the search's result is wrong.</summary>
+    /// <summary>
+    /// Whether the filtered search has exceeded its work limit. The filter rejects every element after that, so the search's result is wrong.
+    /// </summary>
     public bool IsExhausted => _stepsLeft < 0;
 
     /// <summary>Begins a search in a set of the given size, with a budget of at most <paramref name="stepsMax"/> steps.</summary>

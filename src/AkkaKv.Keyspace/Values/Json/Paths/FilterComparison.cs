@@ -106,7 +106,8 @@ internal sealed class FilterComparison(JsonPathStepBudget budget)
         JsonChildEnumerator others = right.GetEnumerator();
         foreach (JsonChild child in left)
         {
-            // Try the other container's child at the same position first. Object members are usually in the same order, and array elements all have the same empty name.
+            // Try the other container's child at the same position first. Object members are usually in the same order, and array elements all have the same
+            // empty name.
             others.MoveNext();
             JsonValue other = others.Current.Value;
             bool isFound = budget.TrySpend(child.Name.Length / BytesPerStep)

@@ -68,7 +68,9 @@ public sealed class JsonPathEvaluator
         return !_budget.HasFailed;
     }
 
-    /// <summary>For a JSON path that can select at most one value, stores that value's parent and the parent's location in <see cref="Matches"/>, if the parent exists.</summary>
+    /// <summary>
+    /// For a JSON path that can select at most one value, stores that value's parent and the parent's location in <see cref="Matches"/>, if the parent exists.
+    /// </summary>
     public void SelectParent(JsonPath path) => SelectDefinite(path, withLocations: true, isParent: true);
 
     /// <summary>

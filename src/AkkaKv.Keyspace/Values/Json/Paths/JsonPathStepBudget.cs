@@ -31,7 +31,10 @@ internal sealed class JsonPathStepBudget
 
     public bool HasFailed => Failure != JsonPathFailure.None;
 
-    /// <summary>The number of steps that JSON path evaluation has spent so far under a work limit. It is capped at the fixed allowance that applies regardless of the document's size.</summary>
+    /// <summary>
+    /// The number of steps that JSON path evaluation has spent so far under a work limit. It is capped at the fixed allowance that applies regardless of the
+    /// document's size.
+    /// </summary>
     public long StepsSpent => _isMeasured ? _stepsBase : _stepsBase - _stepsLeft;
 
     public void Begin(JsonValue document, bool isLimited, long stepsBase = JsonPathLimits.StepsBase)

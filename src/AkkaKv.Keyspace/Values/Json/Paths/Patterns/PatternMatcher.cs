@@ -15,7 +15,8 @@ internal sealed class PatternMatcher(JsonPathStepBudget budget)
     private int[] _pending = [];
     private int[] _waiting = [];
 
-    // For each state of the regular expression's automaton, the serial number of the text position at which the state was last reached. The numbering does not restart for a new text.
+    // For each state of the regular expression's automaton, the serial number of the text position at which the state was last reached. The numbering does not
+    // restart for a new text.
     private long[] _reachedAt = [];
     private long _position;
     private int _pendingCount;

@@ -12,7 +12,10 @@ internal sealed class RegexPatternCache(JsonPathStepBudget budget)
     private const int Capacity = 16;
     private const int CompilationStepsPerByte = 256;
 
-    /// <summary>The maximum number of automaton states for a regular expression in a command that another server has already accepted. RedisJSON rejects patterns of about this size.</summary>
+    /// <summary>
+    /// The maximum number of automaton states for a regular expression in a command that another server has already accepted. RedisJSON rejects patterns of
+    /// about this size.
+    /// </summary>
     private const int ForeignStatesMax = 1 << 19;
 
     // The cached regular expressions, most recently used first.
