@@ -26,7 +26,8 @@ internal static class RestoreJob
         {
             using var cluster = await OpenAsync(loop, access, options with { Description = $"{options.Description}{TimeLabel}{point.TimeMs}" }, stop);
             var replayer = new RestorePointReplayer(loop, archive, Limit(cluster, options),
-                progress) { Match = options.Match, KeepsOtherFunctions = !options.Replaces };
+                progress)
+            { Match = options.Match, KeepsOtherFunctions = !options.Replaces };
             var source = new ArchiveSource(loop, archive, point, replayer, acceptsHalfRestored: options.AtMs is not null, progress);
             try
             {

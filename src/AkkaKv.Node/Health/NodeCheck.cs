@@ -79,7 +79,8 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
                 ? "The master has refused logins: check replication.master-password. The replica's log has the reason."
                 : "If this lasts, check the network, replication.master-password and the certificates. The replica's log has the reason.";
             return new("link_down", Severity.Degraded, "A replica has no link to its master",
-                advice) { Commands = [HealthFinding.Kubectl(node.Address, "logs")] };
+                advice)
+            { Commands = [HealthFinding.Kubectl(node.Address, "logs")] };
         }
 
         if (node.CountsAsDown)

@@ -268,7 +268,8 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         }
 
         _followers[number] = new QuorumFollower(member.Name,
-            member.Token) { CountsFrom = member.IsWhole && handshake.HeardInEpoch == Epoch ? 0 : long.MaxValue };
+            member.Token)
+        { CountsFrom = member.IsWhole && handshake.HeardInEpoch == Epoch ? 0 : long.MaxValue };
     }
 
     /// <summary>Forgets a replica whose connection has closed.</summary>

@@ -104,7 +104,8 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
         {
             case WorkloadKind.LargeValues:
                 new SequentialClient(_context, _reference, chance, "large-values",
-                    CoreWritePatterns.LargeValue) { GroupLengthMax = 10, ReadShare = 0.2 }.Start(3000);
+                    CoreWritePatterns.LargeValue)
+                { GroupLengthMax = 10, ReadShare = 0.2 }.Start(3000);
                 break;
             case WorkloadKind.LargeCollections:
                 new SequentialClient(_context, _reference, chance, "large-collections",
@@ -113,7 +114,8 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
                 break;
             case WorkloadKind.HugeStream:
                 new SequentialClient(_context, _reference, chance, "huge-stream",
-                    CoreWritePatterns.HugeStream) { GroupLengthMax = 1, GroupsMax = 1 }.Start(1000);
+                    CoreWritePatterns.HugeStream)
+                { GroupLengthMax = 1, GroupsMax = 1 }.Start(1000);
                 break;
             case WorkloadKind.Cache:
                 var entry = CoreWritePatterns.CacheEntry((int)(options.CacheBytes * CachePauseMs / 60_000));
