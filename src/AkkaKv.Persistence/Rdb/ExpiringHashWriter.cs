@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Writes a hash whose fields expire for servers that do not read Redis 7.4's forms.</summary>
+/// <summary>Writes a hash with expiring fields in a form for servers that cannot read Redis 7.4's RDB encodings of it.</summary>
 internal static class ExpiringHashWriter
 {
     /// <summary>Valkey 9's RDB type for a hash with expiring fields: a count, then each field, its value and its expiry, which is -1 for none.</summary>

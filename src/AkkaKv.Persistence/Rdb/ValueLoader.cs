@@ -7,7 +7,6 @@ using AkkaKv.Keyspace.Values.Sets;
 using AkkaKv.Keyspace.Values.SortedSets;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence.Rdb.Packed;
-using ScoreText = AkkaKv.Persistence.Rdb.Packed.SortedSetScoreParser;
 
 namespace AkkaKv.Persistence.Rdb;
 

@@ -12,7 +12,7 @@ internal static class BlockingTimeout
     /// <summary>The deadline of a request that blocks indefinitely, or has no valid timeout.</summary>
     public const long Endless = long.MaxValue;
 
-    /// <summary>The smallest remaining timeout, because zero would block indefinitely.</summary>
+    /// <summary>The lower limit of the timeout in a resent blocking request, because zero would block indefinitely.</summary>
     private const long LeftMinMs = 1;
 
     /// <summary>The deadline of a blocking request that is sent at <paramref name="now"/>, in milliseconds.</summary>
