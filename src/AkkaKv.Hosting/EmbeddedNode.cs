@@ -106,7 +106,7 @@ internal sealed class EmbeddedNode
         }
     }
 
-    /// <summary>A wildcard is an address to listen on, not one to connect to.</summary>
+    /// <summary>Replaces a wildcard listening address with the loopback address, because clients cannot connect to a wildcard.</summary>
     private static IPEndPoint Reachable(IPEndPoint bound) =>
         bound.Address.Equals(IPAddress.Any) ? new IPEndPoint(IPAddress.Loopback, bound.Port)
         : bound.Address.Equals(IPAddress.IPv6Any) ? new IPEndPoint(IPAddress.IPv6Loopback, bound.Port)

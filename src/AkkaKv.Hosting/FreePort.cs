@@ -23,7 +23,7 @@ internal static class FreePort
             }
             catch (AkkaKvException e) when (attempt < Attempts && IsPortTaken(e))
             {
-                // Try another port.
+                // Another process took the chosen port first; retry with a different port.
             }
         }
     }

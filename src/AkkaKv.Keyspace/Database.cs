@@ -83,7 +83,7 @@ public sealed class Database
     /// <summary>Raised for each new key, before its value is complete. Overwriting a value does not raise it; a rename raises it for the new name.</summary>
     public event KeyAddedHandler? KeyAdded;
 
-    /// <summary>Raised instead of <see cref="KeyAdded"/> for the key added after <see cref="RemoveToReplace"/>, before its value is complete.</summary>
+    /// <summary>Raised instead of <see cref="KeyAdded"/> when a key's value is replaced, that is, for the first key added after <see cref="RemoveToReplace"/>. The new value is not complete yet.</summary>
     public event KeyReplacedHandler? KeyReplaced;
 
     /// <summary>Suppresses <see cref="KeyAdded"/> while set, for keys that are hidden from clients.</summary>
@@ -262,7 +262,7 @@ public sealed class Database
 
     /// <summary>Removes a key like <see cref="Remove"/>, but leaves freeing a large value to the caller (UNLINK).</summary>
     /// <param name="key">The key to remove.</param>
-    /// <param name="remains">The memory that the caller must free, or null.</param>
+    /// <param name="remains">Receives the removed value's memory if the caller must free it; null if there is nothing to free.</param>
     public unsafe bool Unlink(ReadOnlySpan<byte> key, out DetachedMemory? remains)
     {
         remains = null;
@@ -378,7 +378,7 @@ public sealed class Database
     /// </summary>
     public void DeferExpiry(Entry entry) => Contents.Expiry.Defer(entry.Block);
 
-    /// <summary>Moves a hash to the end of the field expiry order of <see cref="NextExpiringHash"/>, as <see cref="DeferExpiry"/> does for a key.</summary>
+    /// <summary>Postpones the expiry of a hash's fields by moving the hash to the end of the queue that <see cref="NextExpiringHash"/> reads. <see cref="DeferExpiry"/> does the same for a key's own expiry.</summary>
     public void DeferFieldExpiry(ReadOnlySpan<byte> key) => Contents.ExpiringHashes.Defer(key);
 
     /// <summary>

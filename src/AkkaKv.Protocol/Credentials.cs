@@ -7,10 +7,10 @@ namespace AkkaKv.Protocol;
 /// <param name="Passwords">The current password, and the previous one for a server that a rotation has not reached yet.</param>
 public sealed record Credentials(string User, SecretPair Passwords)
 {
-    /// <summary>One AUTH for each password, the current one first. The login has succeeded if any of them has.</summary>
+    /// <summary>Builds one AUTH command for each password, the current password first. The login succeeds if any of these commands succeeds.</summary>
     /// <remarks>The AUTH commands may be pipelined, because a refused AUTH does not undo an earlier login.</remarks>
     public string[][] ToCommands() => [.. Passwords.Accepted.Select(password => (string[])(User.Length > 0 ? ["AUTH", User, password] : ["AUTH", password]))];
 
-    /// <summary>Returns only the user name, never a password.</summary>
+    /// <summary>Returns only the user name, so that printing the credentials never reveals a password.</summary>
     public override string ToString() => User;
 }

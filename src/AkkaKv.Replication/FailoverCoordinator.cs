@@ -1,8 +1,8 @@
 namespace AkkaKv.Replication;
 
 /// <summary>
-/// FAILOVER: a master hands its role to a replica without losing a write. It pauses writes, waits until a replica has caught up
-/// and no reply is held, then follows that replica and asks it to take over; states, texts and rules are Redis 7.0's.
+/// Implements FAILOVER, in which a master hands its role to a replica without losing a write. The master pauses writes, and waits until a replica has caught up
+/// and all pending replies are sent. It then becomes a replica of that node and asks it to take over. States, error texts and rules are those of Redis 7.0.
 /// <code>
 ///            Request                     a replica has everything, or time is over with FORCE            accepted
 ///   None ──────────────► WaitsForSync ───────────────────────────────────────────────────► InProgress ──────────► None, a replica
@@ -57,7 +57,7 @@ public sealed class FailoverCoordinator
     /// <param name="now">The current time in monotonic milliseconds.</param>
     /// <param name="offset">The offset of the last byte of the replication stream.</param>
     /// <param name="roster">The attached replicas.</param>
-    /// <param name="owesAnswers">Whether replies to writes are still held. This node could not send them once it is a replica.</param>
+    /// <param name="owesAnswers">Whether replies to client writes are still being held back. The failover waits for them, because this node could not send them once it is a replica.</param>
     /// <param name="outbox">Receives the actions that the caller must perform for the failover.</param>
     public void Watch(long now, long offset, ReplicaRoster roster, bool owesAnswers, List<FailoverEffect> outbox)
     {

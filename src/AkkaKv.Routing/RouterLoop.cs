@@ -16,7 +16,7 @@ public sealed class RouterLoop
     /// <summary>The period of <see cref="Tick"/>.</summary>
     public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The period of <see cref="Cron"/>.</summary>
+    /// <summary>The interval between calls to the router loop's <see cref="Cron"/>.</summary>
     public static readonly TimeSpan CronInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly IClock _clock;
@@ -25,7 +25,7 @@ public sealed class RouterLoop
     private readonly List<RoutedClient> _dueClients = [];
     private readonly List<MasterConnection> _dueConnections = [];
 
-    /// <summary>Creates a loop that knows no master yet.</summary>
+    /// <summary>Creates a router event loop, which initially knows no masters.</summary>
     /// <param name="host">The loop's network and timers.</param>
     /// <param name="common">The state shared with the router's other loops.</param>
     /// <param name="clock">The clock for the router loop's timeouts.</param>
@@ -146,7 +146,7 @@ public sealed class RouterLoop
         return isNeeded;
     }
 
-    /// <summary>Applies time limits to clients, and reports their activity to the masters. Returns whether it is needed again.</summary>
+    /// <summary>The router loop's periodic work: enforces client timeouts and reports client activity to the masters. Returns whether it needs to run again.</summary>
     public bool Cron()
     {
         foreach (var client in _clients.ToArray())
@@ -173,7 +173,7 @@ public sealed class RouterLoop
 
         _dueConnections.Clear();
 
-        // Closing a client may schedule other clients for processing.
+        // Handle only the clients queued so far. Flushing may close a client, which can add other clients to the queue.
         var count = _dueClients.Count;
         for (var i = 0; i < count; i++)
         {

@@ -23,10 +23,10 @@ public sealed record ReplicationSettings
     /// <summary>Whether a master in a cluster needs a lease from a majority of the sentinels to write.</summary>
     public bool Fencing { get; init; }
 
-    /// <summary>The password for the master as it is configured. CONFIG SET does not change it.</summary>
+    /// <summary>The configured password with which a replica logs in to its master. CONFIG SET does not change this property.</summary>
     public required RotatingSecret MasterPassword { get; init; }
 
-    /// <summary>The quorum that replies wait for.</summary>
+    /// <summary>The settings of the shard's quorum: the data nodes of which a majority must have a write before the client gets its reply.</summary>
     public QuorumSettings Quorum { get; init; } = QuorumSettings.None;
 
     /// <summary>

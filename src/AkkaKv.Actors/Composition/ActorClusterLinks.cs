@@ -39,6 +39,6 @@ internal static class NodeAddresses
     /// <summary>Converts an Akka address to the node's host and cluster port. A local address has an empty host.</summary>
     public static HostPort ToHostPort(this Address address) => new(address.Host ?? "", address.Port ?? 0);
 
-    /// <summary>The node on which an actor runs.</summary>
+    /// <summary>Returns the host and cluster port of the node on which an actor runs.</summary>
     public static HostPort GetNode(this IActorRef actor) => actor.Path.Address.ToHostPort();
 }

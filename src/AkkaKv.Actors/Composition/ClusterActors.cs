@@ -69,7 +69,7 @@ internal sealed class ClusterActors : IClusterActorSystem
     {
         _localActors = localActors;
 
-        // The cluster id is read from disk here, because the first lease request is sent before the node actor has passed the id on.
+        // Read the cluster id from disk, because the first lease request needs it before the node actor has supplied it.
         localActors.Fence?.ClusterId = new ClusterRecordFile(_context.Machine.Disk, Settings.StateDirectory).Read(Settings.Membership).ClusterId;
         StartActors(
             endPoint =>

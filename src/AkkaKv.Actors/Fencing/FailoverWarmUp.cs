@@ -34,7 +34,7 @@ internal static class FailoverWarmUp
         }
     }
 
-    /// <summary>The first socket error compiles and fills the runtime's error code tables, in each of two assemblies.</summary>
+    /// <summary>Provokes a socket error as a warm-up. The first such error is slow, because two .NET assemblies each compile and fill their error code tables.</summary>
     [SuppressMessage("ApiDesign", "RS0030", Justification = "The socket is never connected, and a simulation has no warm-up.")]
     private static void FailOnSocket()
     {
@@ -45,7 +45,7 @@ internal static class FailoverWarmUp
         }
         catch (SocketException)
         {
-            // The error is expected, because the socket was never connected.
+            // The socket error is the purpose of this warm-up: the socket was never connected.
         }
     }
 
@@ -67,7 +67,7 @@ internal static class FailoverWarmUp
 
         leadership.Count(long.MaxValue);
 
-        // Warm up the .NET code used to count the members' confirmations and to admit a router.
+        // Warm up two code paths: the sort that finds the offset confirmed by a majority of the quorum, and the authentication of a router.
         new long[] { 2, 1, 0 }.AsSpan().Sort();
         _ = RouterChallengeResponse.Of(Name, Name);
     }

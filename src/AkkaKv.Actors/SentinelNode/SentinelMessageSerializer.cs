@@ -139,7 +139,7 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
     private static AddressSet ReadAddresses(BinaryReader reader)
     {
         var count = reader.ReadInt32();
-        // The list grows as addresses are read, so a corrupt count cannot cause a large allocation.
+        // Do not preallocate the address list from the count in the message, because a corrupt count could cause a huge allocation.
         var addresses = new List<HostPort>();
         for (var index = 0; index < count; index++)
         {

@@ -25,15 +25,12 @@ internal sealed class BackupRecorderContext(
     /// <summary>Wakes the recorder when a checkpoint request or a log has made progress, or a task has ended.</summary>
     public EventLoopSignal Changed { get; } = new(loop);
 
-    /// <summary>
-    /// The latest pause during which the masters hold back their replies for a consistent restore point. Clients are waiting meanwhile, so slow work on the
-    /// backup's event loop is put off until the pause ends.
-    /// </summary>
+    /// <summary>The most recent barrier at which the masters hold back their replies so that a restore point is consistent across shards. Clients wait while it lasts, so the backup postpones slow work on its event loop until it ends.</summary>
     public CheckpointBarrier? Hold { get; set; }
 
     public RestorePoint? LastPoint { get; set; }
 
-    /// <summary>When the run last made progress towards a restore point, on the monotonic clock.</summary>
+    /// <summary>When the backup recorder last made progress towards a restore point, on the monotonic clock.</summary>
     public long ProgressedAt { get; set; } = loop.NowMs;
 
     /// <summary>The latest problem that has not been resolved.</summary>
@@ -55,7 +52,7 @@ internal sealed class BackupRecorderContext(
         _tasks.RemoveAll(task => task.IsCompleted);
     }
 
-    /// <summary>Waits for the cancelled tasks, so that none uses the writer after the run.</summary>
+    /// <summary>Waits for the cancelled background tasks to end, so that none uses the archive writer after the recording has stopped.</summary>
     public async Task JoinAsync()
     {
         while (_tasks.Exists(task => !task.IsCompleted))

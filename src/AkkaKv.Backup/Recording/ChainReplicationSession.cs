@@ -30,7 +30,7 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
 
     public void Commit(Checkpoint checkpoint)
     {
-        // The first PSYNC changes a master's replication id, so only a later checkpoint proves that the replication history has changed.
+        // The first PSYNC changes a master's replication id. A different id therefore indicates a new master only if the checkpoint was requested after the PSYNC.
         if (checkpoint.Master != master || (_stream is not null && checkpoint.AskedAt > _synchronizedAt && checkpoint.ReplicationId != _stream.ReplicationId))
         {
             Drop("the shard has a new master");
@@ -50,7 +50,7 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
         _stream.Commit(checkpoint);
         _changed.Notify();
 
-        // Drop a stalled link, because the master buffers the unread stream in memory.
+        // Close the replication connection if the backup has stalled, because the master buffers the unread replication stream in memory.
         if (now - _storingSince > StoreStallMaxMs || (IsStreaming && now - _advancedAt > StreamStallMaxMs))
         {
             Drop(_storingSince is not null || run.Writer.IsFull
@@ -94,7 +94,7 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            // Drop has already reported why the link ended.
+            // The replication connection was cancelled by <c>Drop</c>, which has already reported the reason.
         }
     }
 
@@ -112,9 +112,7 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
     private bool MayRetry(BackupException failure) =>
         _stream is null ? run.MayRetry(failure) : failure.IsTransient && _streamingSince is null && (run.IsContinuous || _storingSince is null);
 
-    /// <summary>
-    /// A dropped link does not cancel a write to the store. The session lasts until the store answers, so no further snapshot is requested while it is down.
-    /// </summary>
+    /// <summary>Receives the master's snapshot and writes it to the archive. Losing the replication connection does not cancel an archive write: the session waits for it, so that no further snapshot is requested while the archive is down.</summary>
     private async Task StoreBaseAsync(PassiveReplicaLink link, UnarchivedStreamBuffer stream, StreamPosition start, CancellationToken dropped)
     {
         feed.BeginBase(master);
@@ -125,7 +123,7 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
         var bytes = await link.ReadSnapshotAsync(WriteAsync, dropped);
         feed.BytesLeft = 0;
 
-        // Wait for a checkpoint, because the snapshot may have writes that a failover will undo.
+        // Do not complete the snapshot in the archive until a checkpoint confirms it, because it may contain writes that a failover will undo.
         while (!stream.IsBehind)
         {
             await _changed.WaitAsync(dropped);
@@ -163,7 +161,7 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
                     _changed.Notify();
                 }
 
-                // No checkpoint is waiting for these bytes yet, and fewer, larger reads are cheaper for both the master and this process.
+                // Wait before the next read if little data arrived and no checkpoint is waiting for the replication stream. Fewer, larger reads are cheaper for both the master and this process.
                 if (!stream.IsBehind && count < SmallInputBytes)
                 {
                     await _changed.WaitAsync(PollMs, dropped);

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>Writes the keys of one RDB as the commands of a slot move, which overwrite existing keys.</summary>
+/// <summary>Replays an RDB snapshot by writing its keys as the same commands that a slot move sends. These commands overwrite existing keys.</summary>
 internal sealed class BaseSnapshotReplay : RdbKeyReader
 {
     /// <summary>The largest value sent in one RESTORE. A larger value is sent in parts, so that it does not stall the target.</summary>
@@ -102,7 +102,7 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
         PassCommands(DatabaseIndex);
     }
 
-    /// <summary>Whether to write commands for the key. When only verifying, the key is counted instead.</summary>
+    /// <summary>Whether a key from the snapshot should be written to the destination. A dry run only counts the key, and returns false.</summary>
     private bool Admits(ReadOnlySpan<byte> key, long expireAtMs)
     {
         if (!_writer.Selection.Needs(key))
@@ -147,7 +147,7 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
             await Task.Yield();
         }
 
-        // The key attributes are dropped, because only the target of a slot move accepts them.
+        // Discard the pending key metadata (access clocks and encodings), because only the target of a slot move accepts it.
         _commands.FlushStrings();
         _output.Restart();
     }

@@ -8,7 +8,7 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerConnectionOptions acces
 {
     private ServerConnectionOptions? _login;
 
-    /// <summary>Whether the address may be a sentinel's, which can have another login than the data nodes, or none.</summary>
+    /// <summary>Whether the probed server may be a sentinel. A sentinel can require different credentials from the data nodes, or none.</summary>
     public bool MayBeSentinel { get; init; }
 
     /// <summary>Reads host:port as Redis prints it, with or without brackets around an IPv6 address.</summary>
@@ -80,8 +80,7 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerConnectionOptions acces
         var reply = await connection.CallAsync(["CHECKPOINT", "NODES"], stop);
         if (reply.IsError && reply.Text.StartsWith("ERR unknown", StringComparison.Ordinal))
         {
-            // The server runs an earlier release, whose data nodes refuse this client id and whose routers refuse the command. The replicas in INFO lead to the
-            // masters behind a router.
+            // An earlier AkkaKv release has no CHECKPOINT NODES, so tell a router from a data node by its error for CLIENT ROUTED 0: a router refuses the command, and a data node refuses the client id. The masters behind a router are then found through the replicas that INFO lists.
             return view with { IsRouter = (await connection.CallAsync(["CLIENT", "ROUTED", "0"], stop)).Text.Contains("router", StringComparison.Ordinal) };
         }
 
@@ -157,8 +156,7 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerConnectionOptions acces
             return ReadClusterNodes(view, (await connection.RequireAsync(["CLUSTER", "NODES"], stop)).Text);
         }
 
-        // Nodes report each other's plain or TLS port, whichever they use among themselves. If all nodes use the same pair of ports, this node's own listening
-        // ports show which port to connect to.
+        // A node lists its peers by the port that the nodes use among themselves, plain or TLS, which may not be the kind that the backup needs. Translate it with this node's own listening ports, assuming that all nodes use the same two ports.
         var (plain, secure) = (ListenerPort(view.Info, "tcp"), ListenerPort(view.Info, "tls"));
         var (wanted, unwanted) = access.Tls is null ? (plain, secure) : (secure, plain);
         return view with

@@ -26,7 +26,7 @@ internal sealed record JobMarkerValue(string Job, string Description, string Run
 
     public bool IsComplete { get; init; }
 
-    /// <summary>The position of a suspended job, and the number of keys in the whole target at that time.</summary>
+    /// <summary>How far a suspended restore or copy had progressed, and how many keys the whole destination held at that time; null if the job is not suspended.</summary>
     public (string Position, long Keys)? Suspension { get; init; }
 
     public static string KeyOf(string job, int slot) =>
@@ -56,7 +56,7 @@ internal sealed record JobMarkerValue(string Job, string Description, string Run
         long Number(string name) => long.TryParse(Text(name), CultureInfo.InvariantCulture, out var number) ? number : 0;
     }
 
-    /// <summary>Combines the values of all keys that mark an unfinished restore or copy on a target into one summary of that job.</summary>
+    /// <summary>Builds the status of an unfinished restore or copy from the progress marker keys that it left in the destination's shards. Returns null if there are no marker keys.</summary>
     public static UnfinishedJobMarker? Summarize(IEnumerable<string> texts, IReadOnlyList<TargetShard> shards)
     {
         var marks = texts.Select(Parse).ToList();

@@ -3,7 +3,7 @@ namespace AkkaKv.Commands.Access;
 /// <summary>The format in which a user's command rules are written.</summary>
 internal enum AclRuleFormat
 {
-    /// <summary>The ACL rules are computed from the allowed commands, as Redis 7.0 shows them.</summary>
+    /// <summary>The ACL rules are derived from the set of commands that the user may run, as in Redis 7.0, regardless of how they were entered.</summary>
     Computed,
 
     /// <summary>

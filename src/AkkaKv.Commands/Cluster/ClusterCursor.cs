@@ -18,7 +18,7 @@ namespace AkkaKv.Commands.Cluster;
 /// <param name="MapVersion">
 /// The version of the slot map that has been in force since the scan reached hash slot <paramref name="Base"/>; 0 if the scan has not begun on any shard.
 /// </param>
-/// <param name="Base">The hash slot at which the scan first began to read a shard under slot map version <paramref name="MapVersion"/>.</param>
+/// <param name="Base">The hash slot that the scan had reached when it first used slot map version <paramref name="MapVersion"/>.</param>
 /// <param name="Table">Identifies the hash table in which <paramref name="Position"/> is valid.</param>
 /// <param name="Position">The scan cursor within the shard's hash table.</param>
 internal readonly record struct ClusterCursor(int Slot, long MapVersion = 0, int Base = 0, uint Table = 0, ulong Position = 0)
@@ -29,7 +29,7 @@ internal readonly record struct ClusterCursor(int Slot, long MapVersion = 0, int
     public static uint TableOf(string shardName, ulong hashSeed) =>
         BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{hashSeed} {shardName}")))) >> 8;
 
-    /// <summary>Parses a cursor. If its first part has another format, as in Valkey's <c>0-{tag}-0</c>, the scan restarts at the tag's slot.</summary>
+    /// <summary>Parses a CLUSTERSCAN cursor. If the text before the hash tag is not in AkkaKv's format, as in Valkey's <c>0-{tag}-0</c>, the scan restarts at the tag's slot.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out ClusterCursor cursor)
     {
         cursor = default;
@@ -53,9 +53,7 @@ internal readonly record struct ClusterCursor(int Slot, long MapVersion = 0, int
         return true;
     }
 
-    /// <summary>
-    /// The cursor from which the owner of <see cref="Slot"/> continues. The pass restarts if the hash table differs or the slot arrived after the pass began.
-    /// </summary>
+    /// <summary>Returns the cursor from which the shard that owns <see cref="Slot"/> continues CLUSTERSCAN. The scan of that shard restarts if the cursor belongs to a different hash table, or if the shard acquired the slot after its scan began.</summary>
     public ClusterCursor Resume(SlotMap map, uint table)
     {
         if (Position != 0 && Table == table && MapVersion <= map.Version && map.SinceOf(Slot) <= MapVersion)
@@ -66,7 +64,7 @@ internal readonly record struct ClusterCursor(int Slot, long MapVersion = 0, int
         return new ClusterCursor(Slot, map.Version, MapVersion == map.Version ? Base : Slot, table);
     }
 
-    /// <summary>The cursor after a pass over one shard has ended; null if all slots have been scanned.</summary>
+    /// <summary>Returns the cursor with which CLUSTERSCAN continues after it has finished scanning one shard; null if all slots have been scanned.</summary>
     public ClusterCursor? AfterPass(SlotMap map)
     {
         bool isSameMap = MapVersion == map.Version;

@@ -138,13 +138,13 @@ public interface IServerControl
     {
     }
 
-    /// <summary>Asks this node's master to give its role to this node.</summary>
+    /// <summary>Asks this replica's master for a planned failover that makes this replica the master.</summary>
     void AskForRole(string masterHost, int masterPort)
     {
     }
 
     /// <summary>Begins to move slots of this master to other shards, one move after the other. Returns why it cannot, or null.</summary>
-    /// <param name="moves">The slots, and the shards that get them.</param>
+    /// <param name="moves">The slot moves to make, each as slot ranges and the name of their target shard.</param>
     /// <param name="joinsWaiting">Whether the slot moves may be merged with moves that are already queued.</param>
     string? MoveSlots(IReadOnlyList<(IReadOnlyList<Slots.SlotRange> Slots, string ShardName)> moves, bool joinsWaiting = false) =>
         "ERR This host moves no slots";
@@ -274,7 +274,7 @@ public sealed record PersistenceFacts
     /// <summary>When the data set was last saved, Unix seconds; at first the moment of the start.</summary>
     public long LastSaveSeconds { get; init; }
 
-    /// <summary>The value of <see cref="Execution.Propagation.Changes"/> at the last save.</summary>
+    /// <summary>The total number of changes to the data set (<see cref="Execution.Propagation.Changes"/>) as of the last save.</summary>
     public long ChangesAtLastSave { get; init; }
 
     /// <summary>Whether a background save runs.</summary>

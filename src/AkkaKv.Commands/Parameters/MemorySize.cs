@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>Sizes as redis.conf writes them: a number, then nothing or b, k, kb, m, mb, g, gb; with b the factor is 1024, without it 1000.</summary>
+/// <summary>Parses memory sizes in redis.conf syntax: a number with an optional unit. The units k, m and g are powers of 1000; kb, mb and gb are powers of 1024; b means bytes.</summary>
 public static class MemorySize
 {
     private static readonly (string Unit, long Factor)[] Units =

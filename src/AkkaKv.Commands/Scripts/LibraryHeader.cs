@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Scripts;
 /// <param name="Length">The line's length in bytes, excluding the line end.</param>
 public readonly record struct LibraryHeader(string Name, int Length)
 {
-    /// <summary>Parses the header line. Returns an error, or null.</summary>
+    /// <summary>Parses the first line of a function library, such as <c>#!lua name=mylib</c>. Returns an error text, or null on success.</summary>
     public static string? Read(ReadOnlySpan<byte> code, out LibraryHeader header)
     {
         header = new LibraryHeader("", 0);

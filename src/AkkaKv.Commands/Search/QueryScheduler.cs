@@ -34,7 +34,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
     /// Runs a query's steps to answer the running command, now or later. In a transaction or script nothing else may run, so all steps run at once there.
     /// </summary>
     /// <param name="context">The context of the search command.</param>
-    /// <param name="entry">The index that must be complete before the first step; null if none is read.</param>
+    /// <param name="entry">The search index that the query reads, which must be fully built before the query starts; null if the query reads no index.</param>
     /// <param name="timeoutMs">The query's timeout in milliseconds; 0 for no limit, null for the server's setting.</param>
     /// <param name="steps">The query's steps. They must not use <paramref name="context"/>, which may belong to another command by the time they run.</param>
     public void Run(CommandContext context, SearchIndexCatalogEntry? entry, long? timeoutMs, QuerySteps steps)
@@ -63,7 +63,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
             }
         }
 
-        // Every query gets its first slice before this check, so long queries cannot delay a short one.
+        // Enforce the limit on running queries only after this query's first time slice, so that a short query never has to queue behind long ones.
         if (isFull)
         {
             query.Reset();
@@ -116,7 +116,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
         return hasFinished;
     }
 
-    /// <summary>Makes an index's running queries release it and restart on its replacement. Call before the index is freed.</summary>
+    /// <summary>Makes the running queries on a search index release it and start over on the index that replaces it. Call this before the old index is freed.</summary>
     public void Restart(SearchIndexCatalogEntry entry)
     {
         foreach (RunningQuery query in _running.Select(QueryOf).Where(query => query.Entry == entry))
@@ -169,7 +169,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
         }
         catch (Exception e)
         {
-            // A bug in one query must not affect the unrelated client whose requests are currently being processed.
+            // Catch every exception: a bug in one query must not affect the unrelated client whose requests the engine is currently processing.
             engine.Server.Log(3, $"A query failed inside the server; its client is disconnected: {e}");
             engine.Closing.Abort(session, "a defect inside the server");
             engine.Waiting.Remove(session);

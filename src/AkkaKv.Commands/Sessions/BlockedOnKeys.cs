@@ -17,6 +17,6 @@ public sealed record BlockedOnKeys(OwnedArguments Request, CommandRow Row, int D
     /// <summary>The keys that the session is blocked on, matching the entries of <see cref="Queued"/>.</summary>
     internal List<AwaitedKey> Keys { get; } = [];
 
-    /// <summary>How long the command ran before it began to wait.</summary>
+    /// <summary>How long the command executed before it blocked, in nanoseconds.</summary>
     internal long Nanoseconds { get; set; }
 }

@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Statistics;
 /// <param name="ReplyBytes">The size of the reply.</param>
 internal readonly record struct CommandCallCost(long Nanoseconds, long RequestBytes, long ReplyBytes)
 {
-    /// <summary>The type byte and the line end of a RESP header.</summary>
+    /// <summary>The bytes of a RESP length header other than its digits: the type byte and CRLF.</summary>
     private const int HeaderBytes = 3;
 
     private const int LineEndBytes = 2;

@@ -23,7 +23,7 @@ internal sealed unsafe class HashTableSnapshotIterator : LargeValueSnapshotItera
         }
     }
 
-    /// <summary>Copies an element that is about to change, if the snapshot has not visited it.</summary>
+    /// <summary>Preserves a copy of a collection's element before it changes, if the running snapshot has not visited the element yet.</summary>
     public void BeforeChange(EntryBlock element)
     {
         if (!IsUnseen(element.SnapshotMarks))

@@ -21,9 +21,9 @@ internal unsafe class PendingEntriesSnapshotIterator
     private StreamId _next;
 
     /// <summary>Begins a snapshot iteration over the pending entries of a consumer group or consumer.</summary>
-    /// <param name="element">The block that stores the consumer group or consumer.</param>
+    /// <param name="element">The memory block that stores the consumer group or consumer whose pending entries are iterated.</param>
     /// <param name="pending">The current pending entries.</param>
-    /// <param name="heap">The snapshot's heap, for copies.</param>
+    /// <param name="heap">The heap in which the snapshot keeps copies of pending entries that change while it runs.</param>
     public PendingEntriesSnapshotIterator(EntryBlock element, IdTreeRoot* pending, NativeHeap heap)
     {
         Element = element;
@@ -34,7 +34,7 @@ internal unsafe class PendingEntriesSnapshotIterator
         _last = IsDone ? default : new IdTree(pending, null).Last.Id;
     }
 
-    /// <summary>The block that stores the consumer group or consumer; a null block after its removal.</summary>
+    /// <summary>The memory block that stores the consumer group or consumer being snapshotted; a null block once that group or consumer has been deleted.</summary>
     public EntryBlock Element { get; private set; }
 
     /// <summary>The name of the group or consumer.</summary>

@@ -16,14 +16,14 @@ internal readonly unsafe struct ElementTable(TableRoot* root, NativeHeap? heap, 
 
     public long Count => root->Count;
 
-    /// <summary>Finds an element in the value's hash table; returns a null block if it is missing.</summary>
+    /// <summary>Finds a field or member in the collection's hash table. Returns its memory block, or a null block if it is missing.</summary>
     public EntryBlock Find(ReadOnlySpan<byte> element)
     {
         var table = Table;
         return table.Find(element, table.Hash(element)).Entry;
     }
 
-    /// <summary>Gives an element a value, adding the element if it is not there. Returns whether it was added.</summary>
+    /// <summary>Sets the value of a field or member in the collection's hash table, adding it if it is missing. Returns true if it was added.</summary>
     public bool Set(ReadOnlySpan<byte> element, ReadOnlySpan<byte> value)
     {
         var table = Table;
@@ -56,7 +56,7 @@ internal readonly unsafe struct ElementTable(TableRoot* root, NativeHeap? heap, 
         return false;
     }
 
-    /// <summary>Removes an element. False if it is not there.</summary>
+    /// <summary>Removes a field or member from the collection's hash table. Returns false if it does not exist.</summary>
     public bool Remove(ReadOnlySpan<byte> element)
     {
         var table = Table;

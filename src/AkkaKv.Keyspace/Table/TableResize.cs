@@ -8,11 +8,7 @@ namespace AkkaKv.Keyspace.Table;
 /// Resizes a <see cref="HashTable"/> incrementally, a few buckets with each change. A table doubles when its buckets are about three quarters full, and shrinks
 /// to a quarter when they are a ninth full.
 /// </summary>
-/// <remarks>
-/// A large table doubles gradually, as in linear hashing: it splits one bucket for every four entries that it gains, and rests in between. Both arrays have
-/// memory only where they have entries, so an entry costs 11 to 13 bytes at any count, where a table that has just doubled takes 20. If the entries become
-/// fewer instead, the split buckets are merged again.
-/// </remarks>
+/// <remarks>A large hash table doubles gradually, as in linear hashing: it splits one bucket for every four entries added. The old and new bucket arrays use memory only where they hold entries, so an entry always costs 11 to 13 bytes, compared with 20 in a table that has just doubled all at once. If entries are removed instead, the split buckets are merged again.</remarks>
 internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, KeyHasher? hasher)
 {
     /// <summary>
@@ -30,7 +26,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
     private const int MergeAtEntriesPerBucket = 5;
     private const int ShrinkFactor = 4;
 
-    // Tables up to this many buckets are moved at once, which is as fast as one step.
+    // A hash table with at most this many buckets is rehashed all at once, which takes no longer than one step of incremental rehashing.
     private const long MoveAtOnceBuckets = 16;
     private const long MaxReservedEntries = 100_000_000;
     private const int BucketsPerStep = 2;
@@ -38,7 +34,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
 
     private bool IsGradual => root->IsGrowing && root->Main.BucketCount >= GradualFromBuckets;
 
-    /// <summary>Grows the hash table if needed after an entry was added. Returns true if entries have changed their slots.</summary>
+    /// <summary>Grows the hash table if needed after an entry was added. Returns true if entries have moved, so that positions found earlier are invalid.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool AfterInsert()
     {
@@ -109,7 +105,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         root->IsMoveDue = false;
     }
 
-    /// <summary>The number of entries above the threshold at which a table starts to double.</summary>
+    /// <summary>By how many entries a hash table exceeds the load at which it starts to double; negative if it is below that load.</summary>
     private static long Surplus(long count, long buckets) => count - ((buckets * GrowAtEntriesPer2Buckets) >> 1);
 
     /// <summary>Begins to resize the hash table. Returns true if entries have already been moved.</summary>
@@ -170,7 +166,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         }
     }
 
-    /// <summary>Prefetches the entries whose keys the next step will hash.</summary>
+    /// <summary>Prefetches into the CPU cache the entries that the hash table's resize will rehash next.</summary>
     private void PrefetchNextStep()
     {
         for (var index = root->MovedBuckets; index < root->MovedBuckets + BucketsPerStep; index++)
@@ -180,7 +176,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         }
     }
 
-    /// <summary>Moves the entries of a bucket. Returns false and leaves them unmoved if memory runs out.</summary>
+    /// <summary>Moves one bucket's entries to the hash table's new bucket array. If memory runs out, leaves them all in the old bucket and returns false.</summary>
     private bool TryMoveEntries(Bucket* first)
     {
         var moved = 0;
@@ -194,7 +190,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
                     var slot = BitOperations.TrailingZeroCount(occupied);
                     var address = bucket->AddressAt(slot);
 
-                    // When shrinking, the new bucket index is just fewer bits of the old one, so only growing must rehash the keys.
+                    // Keys need rehashing only when the hash table grows. When it shrinks, the new bucket index is the low bits of the old index.
                     var hash = grows ? hasher!.Hash(new EntryBlock(address).Key) : root->MovedBuckets;
                     BucketChain.Add(root->Target.Get(hash & root->Target.Mask, heap), bucket->TagAt(slot), address, heap);
                     moved++;
@@ -211,7 +207,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         return true;
     }
 
-    /// <summary>Undoes a partial move: removes the first <paramref name="count"/> entries of an old chain from the new array.</summary>
+    /// <summary>Undoes a partial rehash of one bucket chain: removes the chain's first <paramref name="count"/> entries from the new bucket array.</summary>
     private void TakeBack(Bucket* first, int count)
     {
         for (var number = 0; number < count; number++)

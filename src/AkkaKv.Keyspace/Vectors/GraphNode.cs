@@ -10,13 +10,13 @@ namespace AkkaKv.Keyspace.Vectors;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct GraphNode
 {
-    /// <summary>The element or document that the node represents; opaque to the graph.</summary>
+    /// <summary>The vector set element or search document that this HNSW graph node stands for. The graph code does not interpret this value.</summary>
     public byte* Owner;
 
-    /// <summary>The node's index in the graph's table, by which links refer to it. It may change when another node is removed.</summary>
+    /// <summary>The node's index in the HNSW graph's node table; links between graph nodes are stored as these indexes. It may change when another graph node is removed.</summary>
     public int Id;
 
-    /// <summary>Bytes from the header to the links of layer 0.</summary>
+    /// <summary>The byte offset from the start of the HNSW graph node to its list of layer 0 links.</summary>
     public int LinksOffset;
 
     /// <summary>How many links the graph node can have in layer 0.</summary>
@@ -49,15 +49,12 @@ internal unsafe struct GraphNode
     }
 }
 
-/// <summary>
-/// The links of a node in one layer: their count, the ids, and the distances. They are sorted by id, so that a graph behaves the same after it was saved and
-/// loaded.
-/// </summary>
+/// <summary>The links of an HNSW graph node in one layer: their count, the neighbours' ids, and the distances to them. Links are sorted by id, so that the graph behaves the same after it is saved and loaded.</summary>
 internal readonly unsafe struct LinkList(int* start, int room)
 {
     public int Count => *start;
 
-    /// <summary>How many more links the node has room for in this layer.</summary>
+    /// <summary>How many more neighbours the HNSW graph node can link to in this layer.</summary>
     public int Free => room - *start;
 
     public ReadOnlySpan<int> Ids => new(start + 1, *start);
@@ -88,7 +85,7 @@ internal readonly unsafe struct LinkList(int* start, int room)
         distances[index] = distance;
     }
 
-    /// <summary>Removes a link that exists, and returns its distance.</summary>
+    /// <summary>Removes the link to a neighbour in the HNSW graph, and returns the distance to that neighbour. The link must exist.</summary>
     public float Remove(int id)
     {
         var index = Ids.IndexOf(id);

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>Filters the nodes that a <see cref="IncrementalGraphSearch"/> may return, and gives them labels that are more stable than their ids.</summary>
+/// <summary>Decides which graph nodes an <see cref="IncrementalGraphSearch"/> may return, and supplies the number (label) that identifies each in the results. Node ids are unsuitable for that, because they change when nodes are removed.</summary>
 internal unsafe interface IGraphNodeLabeler
 {
     /// <summary>
@@ -12,10 +12,7 @@ internal unsafe interface IGraphNodeLabeler
     int LabelOf(GraphRoot* graph, GraphNode* node, float distance);
 }
 
-/// <summary>
-/// An incremental form of <see cref="GraphSearch"/>; the graph may change or move between its steps. It stores node ids, not addresses. A removal gives the
-/// freed id to another node, so the search may skip that node or visit it twice.
-/// </summary>
+/// <summary>A resumable version of <see cref="GraphSearch"/>. It stores graph node ids instead of addresses, so the HNSW graph may change or move while the search is paused. Removing a node reassigns its id to another node, which the search may then skip or visit twice.</summary>
 internal sealed unsafe class IncrementalGraphSearch
 {
     // Cost estimates for a graph search: how many vector bytes can be compared in about 100 microseconds, and the fixed overhead of one comparison, also
@@ -33,7 +30,7 @@ internal sealed unsafe class IncrementalGraphSearch
     private long _radius;
     private long _effort;
 
-    // The state of the descent to the target layer: the current position and the nearest node so far.
+    // The state of the search's descent through the upper layers of the HNSW graph: whether it is still descending, its current layer, and the nearest node so far.
     private bool _isDescending;
     private int _upperLayer;
     private long _nearest;
@@ -43,13 +40,10 @@ internal sealed unsafe class IncrementalGraphSearch
 
     public int FoundCount => _found.Count;
 
-    /// <summary>How many comparisons make one step of background work.</summary>
+    /// <summary>How many vector comparisons take about 100 microseconds, after which a graph search should yield.</summary>
     public static int ComparisonsPerStep(VectorFormat format) => Math.Max(1, BytesPerStep / (format.Bytes + BytesPerVisit));
 
-    /// <summary>
-    /// Gets a search result as a <see cref="GraphCandidate"/> with the node's label instead of its id. The order is arbitrary, but near nodes tend to come
-    /// first.
-    /// </summary>
+    /// <summary>Gets one result of the graph search, as a <see cref="GraphCandidate"/> that holds the label which the caller gave the graph node instead of the node's id. Results are not sorted, but nearer ones tend to come first.</summary>
     public long FoundAt(int index) => ~_found.Items[^(index + 1)];
 
     /// <summary>Starts a search for the <paramref name="ef"/> nearest nodes of a layer.</summary>
@@ -58,10 +52,8 @@ internal sealed unsafe class IncrementalGraphSearch
     /// </param>
     /// <param name="layer">The graph layer to search. Only in layer 0 may the graph change during the search.</param>
     /// <param name="ef">How many nearest nodes the search keeps.</param>
-    /// <param name="radius">
-    /// The range query's radius. Nodes within this distance are all followed and labelled, and do not count among the nearest nodes kept.
-    /// </param>
-    /// <param name="effort">The most nodes whose links are followed.</param>
+    /// <param name="radius">The radius of a range query. The search follows the links of every graph node within this distance and passes the node to the labeler, but does not count it among the nearest nodes that it keeps.</param>
+    /// <param name="effort">The maximum number of graph nodes whose links the search follows.</param>
     public void Begin(GraphNode* start, int layer, int ef, float radius = float.NegativeInfinity, long effort = long.MaxValue)
     {
         (_layer, _ef, _radius, _effort) = (layer, ef, GraphCandidate.Of(radius, int.MaxValue), effort);
@@ -196,7 +188,7 @@ internal sealed unsafe class IncrementalGraphSearch
         return true;
     }
 
-    // A candidate must be strictly nearer than the farthest result. Following equally distant nodes would lead through all copies of a vector.
+    // Whether the search should follow a candidate graph node. Once the result list is full, the candidate must be strictly nearer than the farthest result; otherwise the search would walk through all duplicates of a vector.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool IsNearEnough(long candidate) => _found.Count < _ef || candidate >> 32 < ~_found.Least >> 32;
 

@@ -10,7 +10,7 @@ internal sealed class DisconnectReadAhead
 {
     private const int LengthMin = 256;
 
-    /// <summary>A client that sends more than this after a blocked command is no longer watched, until the data is read.</summary>
+    /// <summary>The most bytes read ahead from a blocked client. If it sends more, its disconnect is not detected until the buffered bytes are consumed.</summary>
     private const int LengthMax = 64 * 1024;
 
     private readonly Lock _lock = new();
@@ -69,9 +69,9 @@ internal sealed class DisconnectReadAhead
         ReceiveOn();
     }
 
-    /// <summary>Gives the connection the buffered bytes instead of a receive of its own. False if nothing is buffered and no receive is pending.</summary>
+    /// <summary>Serves a connection's receive from the read-ahead buffer or the pending read-ahead. Returns false if there is neither, and the connection must read from the socket itself.</summary>
     /// <param name="target">The destination buffer.</param>
-    /// <param name="result">The same as the result of <see cref="SocketIo.Receive"/>.</param>
+    /// <param name="result">Receives the outcome of the read, with the same meaning as the return value of <see cref="SocketIo.Receive"/>.</param>
     public bool TryReceive(Memory<byte> target, out int result)
     {
         lock (_lock)
@@ -112,7 +112,7 @@ internal sealed class DisconnectReadAhead
         while (Take(AsyncEventArgsSocketIo.Result(_receive)));
     }
 
-    /// <summary>Records the result of a receive; true if another one is to follow.</summary>
+    /// <summary>Records the result of a read-ahead receive on the socket. Returns true if the caller should start another receive.</summary>
     private bool Take(int received)
     {
         int? given = null;
@@ -152,7 +152,7 @@ internal sealed class DisconnectReadAhead
         return false;
     }
 
-    /// <summary>Copies buffered bytes and returns their number; if there are none, the stream's final result or <see cref="SocketIo.Pending"/>.</summary>
+    /// <summary>Copies read-ahead bytes to the caller and returns their count. If none are buffered, returns the receive result that ended the stream, or <see cref="SocketIo.Pending"/> if the stream is still open.</summary>
     private int Give(Memory<byte> target)
     {
         var count = Math.Min(_end - _start, target.Length);

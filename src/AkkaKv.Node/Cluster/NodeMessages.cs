@@ -7,9 +7,7 @@ namespace AkkaKv.Node.Cluster;
 /// <summary>A message between the nodes of a cluster. The set is closed: <see cref="NodeMessageSerializer"/> lists every type.</summary>
 public abstract record NodeMessage;
 
-/// <summary>
-/// A message that a sentinel pushes to members. It can reach a process that has just taken over a member's address, before the two have exchanged cluster ids.
-/// </summary>
+/// <summary>A message that a sentinel pushes to the cluster's nodes. It can reach a process from another cluster that has just reused a node's address, before the two have exchanged cluster ids.</summary>
 public abstract record SentinelNotice : NodeMessage
 {
     /// <summary>The sender's cluster id (see <see cref="ClusterIds"/>); empty in an answer to an announcement, and from earlier versions.</summary>
@@ -44,10 +42,7 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     /// <summary>The node's <c>akkakv.zone</c>, for the status; empty from earlier versions.</summary>
     public string Zone { get; init; } = "";
 
-    /// <summary>
-    /// The node's description of its saved slot map (<see cref="Witness"/>). A data node of an earlier version sends none, and is treated as having saved no
-    /// slot map.
-    /// </summary>
+    /// <summary>What the announcing node reports about its saved slot map (<see cref="Witness"/>). A data node of an earlier AkkaKv version reports nothing, and is treated as having no saved slot map.</summary>
     internal ClusterHistoryEvidence? EffectiveWitness =>
         Witness ?? (Roles.Contains(RoleNames.Data) ? new ClusterHistoryEvidence(MasterName, ShardSize: 1, HasQuorum: false, MapVersion: 0) : null);
 }
@@ -56,7 +51,7 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
 /// <param name="Requests">The CONFIG SET, ACL SETUSER and ACL DELUSER commands that reproduce the changes made through routers.</param>
 public sealed record SettingsUpdate(IReadOnlyList<byte[][]> Requests) : NodeMessage;
 
-/// <summary>A sentinel asks a data node for the slot map that it has announced. Earlier versions announce none, and are never asked.</summary>
+/// <summary>A sentinel asks a data node for the saved slot map whose version the node has announced. Nodes of earlier AkkaKv versions announce no map, so they never get this request.</summary>
 public sealed record SlotMapRequest : NodeMessage;
 
 /// <summary>A data node's answer to <see cref="SlotMapRequest"/>.</summary>
@@ -106,7 +101,7 @@ public sealed record SlotChangeRequest(SlotChange Change, int Attempt) : NodeMes
 public sealed record ShardLoadReport(ShardLoad Load) : NodeMessage;
 
 /// <summary>A sentinel asks a shard's master to move some of its slots to another shard, to even out the load.</summary>
-/// <param name="Share">The share of the shard to move, and its target.</param>
+/// <param name="Share">The fraction of the shard's slots or load to move, and the shard that receives it.</param>
 /// <param name="Version">The version of the slot map on which the decision was based.</param>
 public sealed record RebalanceRequest(RebalanceMove Share, long Version) : NodeMessage;
 
@@ -194,7 +189,7 @@ public sealed record OtherClusterNotice(int MemberCount) : NodeMessage
     /// <summary>The rank of the seed node's cluster, which decides which cluster joins the other; null from earlier versions.</summary>
     public ClusterRank? Rank { get; init; }
 
-    /// <summary>The answering node's Akka.Cluster uid; sent together with <see cref="Rank"/>.</summary>
+    /// <summary>The Akka.Cluster uid of the seed node that sends this notice. It is set only together with <see cref="Rank"/>.</summary>
     public int Uid { get; init; }
 }
 

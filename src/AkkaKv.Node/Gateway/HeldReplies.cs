@@ -11,7 +11,7 @@ internal sealed class HeldReplies
     /// <summary>The connection's next step after the held replies are sent.</summary>
     internal enum StepAfterSend
     {
-        /// <summary>Continue the client's unfinished request batch.</summary>
+        /// <summary>Continue executing the rest of the client's batch of requests.</summary>
         GoOn,
 
         /// <summary>Receive the client's next requests.</summary>
@@ -27,7 +27,7 @@ internal sealed class HeldReplies
     /// <summary>Whether any replies are waiting for their writes to become durable.</summary>
     public bool IsWaiting { get; private set; }
 
-    /// <summary>The step to take after the replies are sent.</summary>
+    /// <summary>What the connection does next, once the replies that wait for durability have been sent.</summary>
     public StepAfterSend Then { get; set; }
 
     /// <summary>Starts holding the given replies until their writes are durable.</summary>
@@ -45,7 +45,7 @@ internal sealed class HeldReplies
         return Then;
     }
 
-    /// <summary>Discards the held replies; the connection closes next.</summary>
+    /// <summary>Discards the replies that wait for durability, and makes closing the connection its next action.</summary>
     public void Drop()
     {
         Output.Clear();

@@ -5,7 +5,7 @@ namespace AkkaKv.Node.Identity;
 /// <summary>Refuses sentinels and replicas of other clusters on a data node's RESP port. They connect there when an address is reused.</summary>
 internal sealed class ClusterIdGuard(ILog log)
 {
-    /// <summary>The end of every log line about a node of another cluster.</summary>
+    /// <summary>Advice for the operator, appended to every log line about a node that belongs to another cluster.</summary>
     public const string HowToMove =
         $"To move a node to another cluster on purpose, stop it and remove {ClusterRecordFile.Name} from its directory; "
             + $"its data may then be replaced by that cluster's";

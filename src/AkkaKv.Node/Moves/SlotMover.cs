@@ -45,7 +45,7 @@ internal sealed class SlotMover
 
     private SlotTransfer? Current => _transfers.Count > 0 && _transfers[^1].Outcome is null ? _transfers[^1] : null;
 
-    /// <summary>The slot map's version while this node is a serving master with no running move; otherwise null.</summary>
+    /// <summary>The current slot map version if this node is serving as master and has no slot move in progress; otherwise null.</summary>
     private long? IdleMapVersion => _host.ServingTerm is null || Current is not null ? null : Cluster.View.Map?.Version;
 
     /// <summary>The error if this master cannot move slots; null if it can, or if a move can wait for a lease that is about to arrive.</summary>
@@ -172,7 +172,7 @@ internal sealed class SlotMover
         EndMovesLeftBehind();
     }
 
-    /// <summary>Advances the moves and reports the load. Called several times a second.</summary>
+    /// <summary>Advances the outgoing slot moves, and periodically reports the shard's load. Called several times a second.</summary>
     public void Cron()
     {
         _giver.Cron(IdleMapVersion);

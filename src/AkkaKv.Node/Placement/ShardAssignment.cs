@@ -12,8 +12,8 @@ namespace AkkaKv.Node.Placement;
 /// <param name="keyspace">
 /// The keyspace's mailbox. Only the keyspace knows for certain that leaving the shard loses nothing: slots may be arriving at this moment.
 /// </param>
-/// <param name="turns">The actor's timers.</param>
-/// <param name="changed">Restarts the node with its new assignment.</param>
+/// <param name="turns">Schedules timers that run inside the owning actor.</param>
+/// <param name="changed">Called when the node's shard assignment has changed, to restart the node with the new one.</param>
 internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMailbox keyspace, IActorWorkScheduler turns, Action<AssignmentChange> changed)
 {
     /// <summary>Time for the user to get the command's reply before the node restarts.</summary>

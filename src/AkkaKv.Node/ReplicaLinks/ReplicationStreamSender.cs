@@ -69,10 +69,7 @@ internal sealed class ReplicationStreamSender
         _keyspace.Post(new ReplicaKeyspaceWork.ReplicaActorStopped(_replicas, _feed));
     }
 
-    /// <summary>
-    /// Sends the rest of the stream on the calling thread. Returns false if that is more than <paramref name="bytesMax"/>, or needs the actor for another
-    /// reason.
-    /// </summary>
+    /// <summary>Tries to send the unsent part of the replication stream to the replica directly from the calling thread. Returns false if it exceeds <paramref name="bytesMax"/> bytes, or if the replica's actor must send it for another reason.</summary>
     public bool TrySendHere(int bytesMax)
     {
         if (!_gate.TryEnter())
@@ -268,8 +265,7 @@ internal sealed class ReplicationStreamSender
 
     private void AskForPiece()
     {
-        // Yield here, where no client waits for this thread. Otherwise the system would preempt the thread in the middle of a snapshot piece, inside the
-        // keyspace actor, and every client would wait for milliseconds.
+        // Yield the CPU now, while no client waits for this thread. Otherwise the OS would preempt the thread while it serialises a snapshot chunk inside the keyspace actor, stalling every client for milliseconds.
         _actor.YieldProcessor();
         _awaitsPiece = true;
         _keyspace.Post(new ReplicaKeyspaceWork.SnapshotChunkRequest(_replicas, _feed));
@@ -335,7 +331,7 @@ internal sealed class ReplicationStreamSender
                 _keyspace.Post(new ReplicaKeyspaceWork.ReplicaStateUpdate(_replicas, _feed, changed.State));
                 break;
             case ReplicaEffect.ReplicaOffsetAcknowledged:
-                // Nothing to do: REPLCONF ACK arrives at the keyspace, which has already recorded it.
+                // Nothing to do: the keyspace has already recorded the replica's offset when it received the REPLCONF ACK.
                 break;
             case ReplicaEffect.CloseReplicaLink close:
                 Close(close);
@@ -345,7 +341,7 @@ internal sealed class ReplicationStreamSender
 
     private void Close(ReplicaEffect.CloseReplicaLink close)
     {
-        // A refused replica comes back every second, and the keyspace has logged why.
+        // Do not log the disconnect of a refused replica: it reconnects every second, and the keyspace has already logged why it was refused.
         if (!_isRefused)
         {
             _actor.Log.Info("Connection with replica {0} closed: {1}", _feed.Connection.PeerName, close.Reason);

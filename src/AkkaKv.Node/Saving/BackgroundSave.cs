@@ -81,7 +81,7 @@ internal sealed class BackgroundSave : IKeyspaceWork
     /// <inheritdoc/>
     public void Execute(KeyspaceWorkContext turn)
     {
-        // If the save was abandoned while its message was queued, the message arrives twice.
+        // Ignore a duplicate call: abandoning the background save posts it to the keyspace again, even if it is already queued.
         if (_isCleared)
         {
             return;
@@ -118,7 +118,7 @@ internal sealed class BackgroundSave : IKeyspaceWork
     {
         public void Execute(KeyspaceWorkContext turn)
         {
-            // After an error the rest of the snapshot is useless.
+            // If writing the file has failed, stop serialising the rest of the snapshot.
             if (error is not null && !save._isAbandoned && !save._dump.IsComplete)
             {
                 save.Abandon();

@@ -26,13 +26,13 @@ internal interface IDataLoad : IDisposable
     /// <summary>The search indexes defined in the loaded files.</summary>
     IndexDefinitionSet Indexes { get; }
 
-    /// <summary>The modules whose data were skipped.</summary>
+    /// <summary>The Redis modules whose data were skipped while loading the files.</summary>
     IReadOnlyList<string> SkippedModules { get; }
 
-    /// <summary>The replication history that the data belong to, if the files say so.</summary>
+    /// <summary>The replication id, offset and selected database that the loaded data correspond to; null if the files do not record them.</summary>
     (ReplicationId Id, long Offset, int StreamDatabase)? History { get; }
 
-    /// <summary>After an error: whether the content of a file is wrong, as opposed to a disk or a permission that fails.</summary>
+    /// <summary>Whether the load failed because a file's content is corrupt, as opposed to a disk or permission error.</summary>
     bool IsDamaged { get; }
 
     /// <summary>Loads the data files on the calling thread. Returns an error text, or null.</summary>

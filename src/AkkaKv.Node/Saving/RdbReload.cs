@@ -32,7 +32,7 @@ internal static class RdbReload
         return null;
     }
 
-    /// <summary>Copies the present keys that the file lacks into the loaded store. False if both have a key and MERGE was not given.</summary>
+    /// <summary>Copies the keys that are in memory but not in the RDB file into the newly loaded data set. Returns false if a key is in both and DEBUG RELOAD was not given MERGE.</summary>
     private static bool TryKeepData(Store present, Store loaded, bool merges)
     {
         for (var i = 0; i < loaded.DatabaseCount; i++)

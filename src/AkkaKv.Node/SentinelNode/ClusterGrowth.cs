@@ -17,7 +17,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="log">The sentinel's log.</param>
 internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profile, WatchedMasters masters, ShardAssignerHost? assignments, ILog log)
 {
-    /// <summary>How long a shard may be without a master: time for the master to report, and for every sentinel to see the same replicas.</summary>
+    /// <summary>How long a sentinel waits for the master of a newly seen shard when only its replicas have reported. The wait gives the master time to report, and lets every sentinel see the same replicas.</summary>
     private const long MasterlessMaxMs = 5_000;
 
     private readonly Dictionary<(string Host, int Port), string> _newcomers = [];
@@ -28,19 +28,15 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
     private readonly RebalanceScheduler _sharing = new((name, now) => assignments?.IsEmptied(name, now) == true, name => masters.Find(name) is not null,
         (shard, now) => assignments?.CanServe(shard, now) != false);
 
-    /// <summary>Whether a master name belongs to a shard.</summary>
+    /// <summary>Whether this sentinel knows the given master name as the name of a shard.</summary>
     public bool HasShard(string masterName) => _joined.Contains(masterName) || _declared.Contains(masterName);
 
-    /// <summary>
-    /// Handles a node's announcement of its shard. Returns the already watched masters that are only now recognised as shards, after a restart of this
-    /// sentinel: those that a node names and, if the shards are not declared, those that the sentinels created. The latter may have ended, and would otherwise
-    /// be watched forever.
-    /// </summary>
+    /// <summary>Handles a node's announcement of its shard. A restarted sentinel may watch masters without knowing that they are shards; this returns the masters that it now recognises as shards. They are the master that the node names and, if shards are not declared in the configuration, the masters of shards that the sentinels created. Such a shard may have been removed meanwhile, and would otherwise be watched forever.</summary>
     public IReadOnlyList<MasterSummary> Hear(NodeAnnouncement announcement, ClusterView view)
     {
         var name = announcement.MasterName;
 
-        // An operator has given up a shard whose nodes were lost, and new nodes now take it over.
+        // Forget a shard whose master is no longer watched: an operator has given it up after its nodes were lost, and new nodes now take it over.
         if (assignments is not null && masters.Find(name) is null)
         {
             _joined.Remove(name);
@@ -99,7 +95,7 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
             return null;
         }
 
-        // Throttle the log: a master that cannot move the slots is asked again with each report.
+        // Throttle this log line, because a master that cannot move the slots gets the same request after each of its load reports.
         if (_repeated.IsDue($"{share.From} {share.To} {view.Map!.Version}", now))
         {
             log.Info("{0} is asked to give {1:P0} of its {2} to {3}", share.From, share.Fraction, share.Weights is null ? "slots" : "load", share.To);
@@ -115,10 +111,7 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
         return _sharing.Explain(view, now);
     }
 
-    /// <summary>
-    /// Whether the sentinels created the given shard. A shard that has never had slots is not in the slot map, so its name and nodes distinguish it from a
-    /// master that an operator added.
-    /// </summary>
+    /// <summary>Whether a watched master belongs to a shard that the sentinels created, as opposed to being added by an operator. A shard that has never had slots is not in the slot map, so it is recognised by its generated name and its nodes.</summary>
     private static bool WasCreatedBySentinels(MasterSummary master, NodeAnnouncement announcement, ClusterView view)
     {
         var node = new HostPort(announcement.Host, announcement.Port);
@@ -132,10 +125,7 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
         _sharing.Except = profile.Options.BalanceExcept.Split(' ', StringSplitOptions.RemoveEmptyEntries);
     }
 
-    /// <summary>
-    /// After the sentinels have lost their state, a shard that owns slots may have only replicas, which follow a dead master or each other. A node that they
-    /// follow is then watched as the master, so that a failover can replace it. All sentinels choose the smallest address.
-    /// </summary>
+    /// <summary>Handles a replica's report about a shard that owns slots but has no known master. This can happen after the sentinels have lost their state, when the replicas follow a dead master or each other. The sentinel then watches one of the followed nodes as the master, so that a failover can replace it. All sentinels pick the one with the smallest address.</summary>
     private void HearReplica(DataNodeStatus status, ClusterView view, long now)
     {
         if (!_newcomers.TryGetValue((status.Host, status.Port), out var name) || status.MasterHost.Length == 0)

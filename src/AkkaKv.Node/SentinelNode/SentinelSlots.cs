@@ -9,7 +9,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// A sentinel's management of the slot map: agrees on it with the other sentinels, saves the agreement's state, and sends each shard's slots and nodes to all
 /// nodes.
 /// </summary>
-/// <param name="agreement">This sentinel's part in the consensus on the slot map.</param>
+/// <param name="agreement">This sentinel's state machine for the consensus protocol by which the sentinels agree on the slot map.</param>
 /// <param name="journal">The sentinel's persistent state.</param>
 /// <param name="writer">Schedules the writes of the sentinel's state journal.</param>
 /// <param name="peers">The other sentinels.</param>
@@ -19,7 +19,7 @@ namespace AkkaKv.Node.SentinelNode;
 internal sealed class SentinelSlots(
     SlotMapConsensus agreement, SentinelStateJournal journal, JournalWriter writer, SentinelPeers peers, IMailbox ownNode, IClock clock, ILog log)
 {
-    /// <summary>How long the sentinel is without a map before it logs why, and how often it repeats that.</summary>
+    /// <summary>How long a sentinel may be without a slot map before it logs the reason, and the interval at which it repeats that log line.</summary>
     private const long ExplainAfterMs = 5_000;
     private const long ExplainEveryMs = 30_000;
 
@@ -38,14 +38,14 @@ internal sealed class SentinelSlots(
     /// </summary>
     public long AcceptedVersion => Volatile.Read(ref _acceptedVersion);
 
-    /// <summary>When <see cref="Step"/> has to be called again at the latest.</summary>
+    /// <summary>The latest time at which <see cref="Step"/> must be called again to drive the slot map consensus.</summary>
     public long NextDeadline => agreement.NextDeadline;
 
     /// <summary>Advances the consensus on the slot map with another sentinel's message, or after a timer if the message is null.</summary>
     public void Step(SlotMessage? message)
     {
         agreement.Step(clock.SentinelMs(), message, _outbox);
-        // Publish the version before any message reports the map as accepted.
+        // Make the accepted slot map version visible to other threads before sending any message that reports the acceptance.
         Volatile.Write(ref _acceptedVersion, agreement.AcceptedVersion);
         foreach (var effect in _outbox)
         {
@@ -66,7 +66,7 @@ internal sealed class SentinelSlots(
     /// <summary>
     /// Handles a process's announcement. If a data node of this cluster has seen a newer slot map than this sentinel, asks that node for the map.
     /// </summary>
-    /// <param name="announcement">The announcement of the other process.</param>
+    /// <param name="announcement">The message in which another node announces its identity and roles.</param>
     /// <param name="node">The announcing node's actor.</param>
     /// <param name="clusterId">The cluster id that this sentinel reports as its own.</param>
     public void Hear(NodeAnnouncement announcement, IMailbox node, string clusterId)
@@ -86,7 +86,7 @@ internal sealed class SentinelSlots(
         agreement.WitnessesChanged(clock.SentinelMs());
     }
 
-    /// <summary>Handles the slot map that a data node has saved.</summary>
+    /// <summary>Handles a data node's reply with its saved slot map, which may be newer than any that this sentinel has.</summary>
     public void Hear(SlotMapResponse recalled)
     {
         if (agreement.Chosen is null && recalled.Map.Version > Math.Max(agreement.AcceptedVersion, agreement.Witnesses?.Newest?.Version ?? 0))
@@ -137,7 +137,7 @@ internal sealed class SentinelSlots(
     /// <summary>Returns the slot map update for a node whose view of the cluster has the given digest; null if that view is up to date.</summary>
     public ShardsUpdate? UpdateFor(long knows) => knows == View.Digest ? null : new ShardsUpdate(View.Map, View.Shards) { IsWhole = true };
 
-    /// <summary>Whether there has never been a slot map.</summary>
+    /// <summary>Whether the cluster has never had a slot map.</summary>
     public bool HasNone => agreement.HasNone;
 
     /// <summary>Proposes the cluster's first slot map. Does nothing if there already is one.</summary>
@@ -207,7 +207,7 @@ internal sealed class SentinelSlots(
         }
     }
 
-    /// <summary>Warms up the JIT by computing the map that completes the move, because requests are held during the real completion.</summary>
+    /// <summary>Warms up the JIT with a dry run of the slot map change that completes a slot move. Client requests are paused during the real change, so it must be fast.</summary>
     private static void WarmUp(SlotMap map)
     {
         if (map.Moves is [var move, ..])

@@ -121,7 +121,7 @@ internal sealed class StreamLoader
 
     public void SetIdempotencyCounters(ulong added, ulong duplicates)
     {
-        // The newer RDB stream types always store idempotency limits, even for a stream that has none of its own.
+        // Clear the stream's idempotency limits if it does not use them. The newer RDB stream types store limits even for a stream that has none of its own.
         if (!Editor.View.Idempotency.MustBeSaved)
         {
             Editor.Producers.SetLimits(0, 0);
@@ -130,7 +130,7 @@ internal sealed class StreamLoader
         Editor.Producers.SetCounters((long)Math.Min(added, long.MaxValue), (long)Math.Min(duplicates, long.MaxValue));
     }
 
-    /// <summary>Finishes loading the stream, and checks that its pending entries have been assigned.</summary>
+    /// <summary>Finishes loading the stream, and checks that every pending entry belongs to a consumer.</summary>
     public void End() => CheckAssigned();
 
     private static StreamId Id(RdbStreamId id) => new(id.Ms, id.Sequence);

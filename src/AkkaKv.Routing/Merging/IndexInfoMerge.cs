@@ -6,9 +6,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Routing.Merging;
 
-/// <summary>
-/// Merges the FT.INFO replies of several masters: the first reply, with the figures of all. Order and types are kept, because some clients read by position.
-/// </summary>
+/// <summary>Merges the FT.INFO replies of several masters, using the first reply as a template and combining the statistics of all. Entries keep their order and types, because some clients read them by position.</summary>
 internal static class IndexInfoMerge
 {
     /// <summary>
@@ -18,7 +16,7 @@ internal static class IndexInfoMerge
 
     private static readonly string[] Defining = ["index_name", "index_options", "index_definition", "attributes", "stopwords_list"];
 
-    /// <summary>Whether two masters' replies describe the same definition.</summary>
+    /// <summary>Whether two masters' FT.INFO replies describe the same index definition.</summary>
     public static bool DefineAlike(ByteBuffer left, ByteBuffer right) => DefinitionOf(left).SequenceEqual(DefinitionOf(right));
 
     public static void Write(List<ByteBuffer> replies, ByteBuffer output) =>
@@ -28,7 +26,7 @@ internal static class IndexInfoMerge
         .Where(entry => Defining.Contains(Encoding.Latin1.GetString(TextOf(entry[0].Span))))
         .Select(entry => Encoding.Latin1.GetString(entry[^1].Span));
 
-    /// <summary>Writes a map, or a list of maps.</summary>
+    /// <summary>Merges the corresponding parts of the masters' FT.INFO replies, each a map or a list of maps, and writes the result.</summary>
     private static void WriteItems(List<ReadOnlyMemory<byte>> values, bool isMap, ByteBuffer output)
     {
         var items = values.ConvertAll(value => ReplyMerge.Elements(value.Span).ConvertAll(range => value[range]));

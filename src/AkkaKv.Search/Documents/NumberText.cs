@@ -9,7 +9,7 @@ internal static class NumberText
     /// <summary>The buffer size that suffices for any number written by <see cref="Format"/>.</summary>
     public const int LengthMax = 32;
 
-    // Redis does not parse longer texts as numbers.
+    // The length limit in bytes for a text that is parsed as a number, as in Redis.
     private const int InputLengthMax = 5 * 1024;
     private const double TwoToThe63 = 9223372036854775808.0;
 

@@ -6,7 +6,7 @@ namespace AkkaKv.Search.Expressions;
 /// </summary>
 internal sealed class RowExpressionContext
 {
-    /// <summary>The bytes that all expressions may read and build for one row. A row is computed in one step, and this bounds that step.</summary>
+    /// <summary>The maximum number of bytes that all expressions together may read and build for one result row. A row is computed without yielding, so this limit bounds how long other requests wait.</summary>
     public const int RowWorkMaxBytes = 8 * 1024 * 1024;
 
     /// <summary>The fixed cost of an operator or function call, in bytes of work. The bytes of its strings are charged in addition.</summary>
@@ -20,13 +20,13 @@ internal sealed class RowExpressionContext
     /// <summary>The buffer for the strings that expressions build while they are evaluated for the current row.</summary>
     public ValueWriter Texts { get; } = new();
 
-    /// <summary>The first error of the row, or null.</summary>
+    /// <summary>The first error that occurred while evaluating expressions for the current row, or null.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>The work spent on the row, in bytes.</summary>
+    /// <summary>How many bytes of expression work have been counted against the current row's limit.</summary>
     public long WorkBytes { get; private set; }
 
-    /// <summary>Switches to the next row. The texts of the last one are overwritten.</summary>
+    /// <summary>Starts evaluating expressions for a new row. The strings built for the previous row will be overwritten.</summary>
     public void Begin(Value[] row)
     {
         (Row, Failure, WorkBytes) = (row, null, 0);
@@ -39,7 +39,7 @@ internal sealed class RowExpressionContext
         return Value.Null;
     }
 
-    /// <summary>Charges work to the current row's limit before the work is done. Returns false if evaluating the row has failed, now or earlier.</summary>
+    /// <summary>Counts bytes of upcoming expression work against the current row's work limit. Returns false if evaluating the row has failed, now or earlier.</summary>
     public bool TrySpend(long bytes)
     {
         WorkBytes += bytes;

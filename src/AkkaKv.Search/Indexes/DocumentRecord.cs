@@ -4,16 +4,16 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>The kinds of data that a document's index record keeps for a field besides its terms, in stored order.</summary>
+/// <summary>The kinds of data, other than terms, that the search index stores for each field of a document, in storage order.</summary>
 internal enum IndexedFieldDataKind
 {
-    /// <summary>When the hash field expires.</summary>
+    /// <summary>The expiry time of the indexed hash field.</summary>
     Expiry,
 
     /// <summary>The field's numeric values as doubles, in document order.</summary>
     Numbers,
 
-    /// <summary>The sort text of a SORTABLE field.</summary>
+    /// <summary>The text by which documents are sorted on a SORTABLE field.</summary>
     SortText,
 }
 
@@ -33,7 +33,7 @@ internal readonly record struct TermSummary(ulong Hash, int Length, int Frequenc
 /// The forward index of one document: all its indexed data, in one immutable block. It tells which postings to remove after the key has changed, and a query
 /// needs nothing else to test the document.
 /// </summary>
-/// <remarks>The layout is: header, sorted term occurrences, end offsets of the field data items, field data. <c>default</c> is an empty record.</remarks>
+/// <remarks>A document's index record is laid out as: header, sorted term occurrences, the end offset of each item of field data, and the field data. The <c>default</c> value is an empty record.</remarks>
 internal readonly unsafe struct DocumentRecord
 {
     private readonly DocumentRecordHeader* _head;
@@ -60,7 +60,7 @@ internal readonly unsafe struct DocumentRecord
     {
         long size = sizeof(DocumentRecordHeader) + (((long)occurrences.Length + values.Parts.Length) * sizeof(ulong)) + values.Data.Length;
 
-        // The heap aligns only blocks whose size is a multiple of 8.
+        // Round the size up to a multiple of 8, because the allocator aligns only allocations of such sizes.
         var head = (DocumentRecordHeader*)heap.Allocate((size + 7) & ~7, out byte sizeClass);
         *head = new DocumentRecordHeader(summary, values.Score, occurrences.Length, (ushort)values.Parts.Length, sizeClass, values.HasExpiringFields);
         var next = (ulong*)(head + 1);
@@ -79,7 +79,7 @@ internal readonly unsafe struct DocumentRecord
         }
     }
 
-    /// <summary>Whether the record's score and per-field data equal those in <paramref name="values"/>.</summary>
+    /// <summary>Whether the document's indexed score and per-field data equal those in <paramref name="values"/>.</summary>
     public bool HasPartsOf(DocumentValues values) => Score == values.Score && Parts.SequenceEqual(values.Parts) && Data.SequenceEqual(values.Data);
 
     public bool TryGet(int field, IndexedFieldDataKind part, out ReadOnlySpan<byte> data)
@@ -102,7 +102,7 @@ internal readonly unsafe struct DocumentRecord
         return false;
     }
 
-    /// <summary>One kind of stored data for a field; empty if the record has none.</summary>
+    /// <summary>Returns one kind of data, such as the numbers or the sort text, that the index stores for a document's field; empty if there is none.</summary>
     public ReadOnlySpan<byte> Get(int field, IndexedFieldDataKind part) => TryGet(field, part, out ReadOnlySpan<byte> data) ? data : default;
 
     public ReadOnlySpan<double> NumbersOf(int field) => MemoryMarshal.Cast<byte, double>(Get(field, IndexedFieldDataKind.Numbers));

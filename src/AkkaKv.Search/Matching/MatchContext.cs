@@ -6,10 +6,7 @@ namespace AkkaKv.Search.Matching;
 /// <summary>State shared by the conditions of one query, including the document under test.</summary>
 internal sealed class MatchContext
 {
-    /// <summary>
-    /// The work limit for testing one document. The test runs in one step so that the document cannot change, and this bounds the step to some tens of
-    /// milliseconds.
-    /// </summary>
+    /// <summary>The maximum work units for matching one document against a query. Matching does not yield, so that the document cannot change meanwhile; this limit keeps the resulting stall to some tens of milliseconds.</summary>
     public const int UnitsPerDocumentMax = 1 << 20;
 
     public MatchContext(SearchIndex index, long nowMs, Scorer scorer)
@@ -34,10 +31,10 @@ internal sealed class MatchContext
 
     public int Document { get; private set; }
 
-    /// <summary>The record of the document under test, valid until the end of the step.</summary>
+    /// <summary>The indexed data of the document being matched, valid only until the query next yields to other requests.</summary>
     public DocumentRecord Record { get; private set; }
 
-    /// <summary>The work units spent so far on the document under test.</summary>
+    /// <summary>The work spent so far on matching the current document, in the units of the per-document work limit.</summary>
     public long Units { get; private set; }
 
     public void TurnTo(int document, DocumentRecord record) => (Document, Record, Units) = (document, record, 0);
@@ -52,7 +49,7 @@ internal sealed class MatchContext
 
     public bool HasExpired(int field) => Record.HasExpiringFields && Record.HasExpired(field, NowMs);
 
-    /// <summary>Whether a word is in one of some text fields, and that field has not expired.</summary>
+    /// <summary>Whether a word occurrence lies in one of the given text fields of the document, and that field has not expired.</summary>
     public bool IsIn(UInt128 fields, ulong occurrence)
     {
         int bit = TermOccurrence.TextFieldOf(occurrence);
@@ -83,7 +80,7 @@ internal sealed class MatchContext
         }
     }
 
-    /// <summary>As in Redis, a word that is found counts with its occurrences in all fields, also those that the query does not name.</summary>
+    /// <summary>Scores a matched word. As in Redis, its occurrences in all text fields count, including fields that the query does not name.</summary>
     public double ScoreOfWord(double weight, double rarity, ReadOnlySpan<ulong> occurrences)
     {
         Spend(2 + (occurrences.Length / 16));

@@ -43,14 +43,14 @@ internal sealed class TextClauses
     public UInt128 MaskOf(in QueryToken name) =>
         _reader.FieldOf<TextField>(name, "TEXT") is { } named ? UInt128.One << _fields.FindIndex(field => field.Number == named.Number) : 0;
 
-    /// <summary>The intersection of any number of nodes, with the query's SLOP and INORDER.</summary>
+    /// <summary>Combines query clauses with AND, applying the query's SLOP and INORDER options. Returns null if there are no clauses.</summary>
     public QueryNode? Intersect(List<QueryNode> children) => children.Count > 1 ? new AndNode(children, Slop, IsInOrder) : children.FirstOrDefault();
 
     /// <summary>Whether a query node is a plain AND like those that <see cref="Intersect"/> creates, so that more operands can be added to it.</summary>
     public bool IsPlain(AndNode node) => !node.IsPhrase && node.Weight == 1 && node.Slop == Slop && node.IsInOrder == IsInOrder;
 
     /// <summary>Parses one text clause; returns null for a stop word.</summary>
-    /// <param name="fields">The text fields that the query names for the clause, or null.</param>
+    /// <param name="fields">The text fields to which the query restricts the clause, as a bit mask; null if it names no fields.</param>
     public QueryNode? Read(UInt128? fields)
     {
         QueryToken token = _reader.Next;

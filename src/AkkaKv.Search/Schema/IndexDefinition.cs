@@ -25,7 +25,7 @@ public sealed record IndexDefinition
     /// <summary>FILTER: an expression that a document must meet to be indexed.</summary>
     public string? Filter { get; init; }
 
-    /// <summary>SCORE: the factor of a document's relevance.</summary>
+    /// <summary>The SCORE option: the default factor by which a document's relevance score is multiplied.</summary>
     public double DefaultScore { get; init; } = 1;
 
     /// <summary>SCORE_FIELD: the field that holds a document's own relevance factor.</summary>
@@ -34,19 +34,19 @@ public sealed record IndexDefinition
     /// <summary>STOPWORDS, in lower case; null for the default list.</summary>
     public IReadOnlyList<string>? StopWords { get; init; }
 
-    /// <summary>NOOFFSETS: the positions of words are not kept, so phrases cannot be searched.</summary>
+    /// <summary>The NOOFFSETS option: the index stores no word positions, so it cannot check that words form a phrase.</summary>
     public bool NoOffsets { get; init; }
 
     /// <summary>NOFREQS: a word counts once in a document.</summary>
     public bool NoFrequencies { get; init; }
 
-    /// <summary>NOHL. It concerns only Redis's storage, and is kept for FT.INFO.</summary>
+    /// <summary>The NOHL option. It affects only how Redis stores an index; AkkaKv just reports it in FT.INFO.</summary>
     public bool NoHighlights { get; init; }
 
-    /// <summary>NOFIELDS. It concerns only Redis's storage, and is kept for FT.INFO.</summary>
+    /// <summary>The NOFIELDS option. It affects only how Redis stores an index; AkkaKv just reports it in FT.INFO.</summary>
     public bool NoFields { get; init; }
 
-    /// <summary>MAXTEXTFIELDS. It concerns only Redis's storage, and is kept for FT.INFO.</summary>
+    /// <summary>The MAXTEXTFIELDS option. It affects only how Redis stores an index; AkkaKv just reports it in FT.INFO.</summary>
     public bool HasMaxTextFields { get; init; }
 
     /// <summary>SKIPINITIALSCAN: the keys that exist at FT.CREATE are left out.</summary>

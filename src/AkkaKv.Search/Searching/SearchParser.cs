@@ -7,7 +7,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Searching;
 
-/// <summary>Reads the arguments of one FT.SEARCH.</summary>
+/// <summary>Parses the arguments of an FT.SEARCH request.</summary>
 internal sealed class SearchParser(IndexDefinition definition, int defaultDialect)
 {
     private const int QueryPosition = 2;
@@ -50,7 +50,7 @@ internal sealed class SearchParser(IndexDefinition definition, int defaultDialec
             throw new SearchException($"Property `{_sortName}` not loaded nor in schema");
         }
 
-        // A KNN search without a filter has no relevance score to sort by.
+        // Without SORTBY, results are sorted by relevance score, except for an unfiltered KNN search, which has no such score.
         bool isByScore = _sortName is null && query is not { Filter: MatchAllNode, Nearest: not null };
         return new SearchPlan
         {

@@ -6,12 +6,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Vectors;
 
-/// <summary>The forms of a field's vectors: as a hash or a query has them, as a JSON array, and as the index stores them.</summary>
+/// <summary>Converts a vector between its representations: the raw bytes in a hash field or query, a JSON array, and the form stored in the index.</summary>
 internal static class VectorBytes
 {
-    /// <summary>
-    /// Writes the <see cref="VectorField.VectorBytes"/> of a JSON value. False if it is not an array of as many numbers as the field has dimensions.
-    /// </summary>
+    /// <summary>Converts a JSON array to a binary vector of <see cref="VectorField.VectorBytes"/> bytes. Returns false unless the value is an array with one number for each dimension of the field.</summary>
     public static bool FromJson(JsonValue array, VectorField field, Span<byte> vector) => array.Kind == JsonKind.Array && field.Type switch
     {
         VectorType.Float32 => TryCopy(array, MemoryMarshal.Cast<byte, float>(vector)[..field.Dimensions]),

@@ -17,7 +17,7 @@ internal sealed unsafe class VectorIndex
     private readonly NativeHeap _heap;
     private readonly GraphNodeTable _byDocument;
 
-    // The vectors not linked yet. Each node's id is its position here.
+    // The vectors waiting to be inserted into the HNSW graph. While a graph node waits, its id is its position in this table.
     private readonly GraphNodeTable _backlog;
     private GraphMaintenance? _maintenance;
 
@@ -33,7 +33,7 @@ internal sealed unsafe class VectorIndex
         Copies = new DuplicateVectorGroups(heap);
         Graph = (GraphRoot*)heap.Allocate(sizeof(GraphRoot), out _);
 
-        // M is at least 4, because with fewer links a graph becomes disconnected.
+        // Use at least 4 for the HNSW parameter M, because with fewer links per node the graph becomes disconnected.
         *Graph = new GraphRoot { Format = VectorBytes.FormatOf(field), M = HasGraph ? Math.Max(field.M, 4) : 0 };
         ComparisonsPerStep = IncrementalGraphSearch.ComparisonsPerStep(Graph->Format);
     }
@@ -43,10 +43,10 @@ internal sealed unsafe class VectorIndex
     /// <summary>How many documents have a vector.</summary>
     public int Count => _byDocument.Count;
 
-    /// <summary>How many vectors are not linked yet. Always 0 in a FLAT field.</summary>
+    /// <summary>How many vectors are waiting to be inserted into the HNSW graph. Always 0 for a FLAT field, which has no graph.</summary>
     public int UnlinkedCount => _backlog.Count + (LinkingDocument >= 0 ? 1 : 0);
 
-    /// <summary>How many nodes the graph has, with those that wait for their removal.</summary>
+    /// <summary>The number of nodes in the HNSW graph, including those of deleted vectors that have not been removed yet.</summary>
     public int GraphCount => Graph->Count;
 
     /// <summary>An exclusive upper bound on the ids of documents that have a vector.</summary>
@@ -59,12 +59,10 @@ internal sealed unsafe class VectorIndex
 
     public GraphRoot* Graph { get; }
 
-    /// <summary>
-    /// The groups of duplicate vectors. Vectors move from the backlog to these groups instead of the graph, so a search reads the backlog first.
-    /// </summary>
+    /// <summary>The groups of identical vectors. A vector waiting for insertion into the HNSW graph may be moved to such a group instead, so a search must read the waiting vectors before the groups.</summary>
     public DuplicateVectorGroups Copies { get; }
 
-    /// <summary>The working memory of the last search, for the next one.</summary>
+    /// <summary>The scratch memory of the last vector search, kept so that the next search can reuse it.</summary>
     public VectorSearchWorkspace? SpareMemory { get; set; }
 
     private bool HasGraph => Field.Algorithm == VectorAlgorithm.Hnsw;
@@ -78,18 +76,13 @@ internal sealed unsafe class VectorIndex
 
     public bool Contains(int document) => _byDocument[document] != null;
 
-    /// <summary>The node that holds a document's vector; null if the document has no vector.</summary>
+    /// <summary>The HNSW graph node that holds a document's vector; null if the document has no vector.</summary>
     public GraphNode* NodeOf(int document) => _byDocument[document];
 
-    /// <summary>
-    /// The document at a position among the unlinked ones; negative if there is none. While the index changes, a vector only moves to a lower position or into
-    /// the graph, so a search that goes from <see cref="UnlinkedCount"/> down to 0 and then into the graph misses none.
-    /// </summary>
+    /// <summary>Returns the document id at a position in the list of vectors not yet in the HNSW graph; negative if the position is empty. As the index changes, a vector only moves to a lower position or into the graph. A search therefore misses no vector if it reads positions <see cref="UnlinkedCount"/> down to 0 and then searches the graph.</summary>
     public int UnlinkedAt(int position) => position == 0 ? LinkingDocument : position <= _backlog.Count ? DocumentOf(_backlog[position - 1]) : -1;
 
-    /// <summary>
-    /// Gives a document a vector of <see cref="VectorField.VectorBytes"/>. If it has this vector already, or memory runs out, nothing changes.
-    /// </summary>
+    /// <summary>Sets a document's vector, which must be <see cref="VectorField.VectorBytes"/> bytes long. The index is unchanged if the document already has the same vector, or if memory runs out.</summary>
     public void Set(int document, ReadOnlySpan<byte> vector)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(document);
@@ -103,7 +96,7 @@ internal sealed unsafe class VectorIndex
             return;
         }
 
-        // A vector with a NaN or an infinite component is infinitely far from all others. As a part of the graph it would lead nowhere.
+        // Keep a vector with a NaN or infinite component out of the HNSW graph. It is infinitely far from all other vectors, so it could not guide a search.
         var needsLinks = HasGraph && float.IsFinite(Graph->Distance(node, node));
         try
         {
@@ -149,7 +142,7 @@ internal sealed unsafe class VectorIndex
         Retire(node);
     }
 
-    /// <summary>Does about 100 microseconds of work on the graph. False if there was none to do.</summary>
+    /// <summary>Spends about 100 microseconds on adding new vectors to the HNSW graph and removing deleted ones. Returns false if no such work was pending.</summary>
     public bool LinkSome()
     {
         if (_maintenance is not { IsBusy: true } && _removed == null && _backlog.Count == 0)
@@ -221,7 +214,7 @@ internal sealed unsafe class VectorIndex
         return true;
     }
 
-    /// <summary>Removals come first, so that the graph never has more nodes than the field once had vectors.</summary>
+    /// <summary>Starts the next removal from or insertion into the HNSW graph. Removals go first, so that the graph never has more nodes than the field's peak number of vectors.</summary>
     private bool TryBeginNext(GraphMaintenance maintenance)
     {
         if (_removed != null)

@@ -1,7 +1,7 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>
-/// The states of a failover, in order; every one but the last two can also end in None by an abort.
+/// The states of a sentinel's failover, in order. Before ReconfigureReplicas, a failover can be aborted and return to None.
 /// <code>
 /// None → WaitStart → SelectReplica → SendReplicaOfNoOne → WaitPromotion → ReconfigureReplicas → UpdateConfiguration → None
 ///        (votes)     (offsets)       (order it)           (seen master)   (parallel-syncs)      (+switch-master)
@@ -27,7 +27,7 @@ public enum FailoverState
     /// <summary>The other replicas are pointed at the new master.</summary>
     ReconfigureReplicas,
 
-    /// <summary>The new configuration replaces the old one.</summary>
+    /// <summary>The last state of a failover: the sentinel switches its configuration from the old master to the promoted replica.</summary>
     UpdateConfiguration,
 }
 

@@ -349,7 +349,7 @@ public sealed class SentinelSession
                 Reply.Bulk(Describe(now) + "\n");
                 break;
             case "no-evict" when request.Is(2, "on") || request.Is(2, "off"):
-                // A sentinel never evicts clients.
+                // CLIENT NO-EVICT is accepted but has no effect, because a sentinel never evicts clients.
                 Reply.Ok();
                 break;
             case "no-evict":

@@ -26,7 +26,7 @@ internal static class SearchProbe
 
     public static int Execute(SearchOptions options)
     {
-        // The servers may use all processors. On a single one, a PING would wait for the thread that optimizes code.
+        // Do not pin the servers to one CPU. A PING would then have to wait for the JIT's background optimisation thread.
         using var small = Start(options, options.Count);
         using var large = Start(options, 10 * options.Count);
         using var plain = Start(options, options.Count);

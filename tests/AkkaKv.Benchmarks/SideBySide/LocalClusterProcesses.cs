@@ -9,7 +9,7 @@ internal sealed class LocalClusterProcesses : IDisposable
     /// <summary>Port offset between consecutive shards.</summary>
     public const int ShardOffset = 100;
 
-    /// <summary>Time for the masters to regain their leases after being frozen.</summary>
+    /// <summary>How long to wait after resuming the processes that were stopped with SIGSTOP, so that the masters can regain their leases.</summary>
     private const int CatchUpMs = 500;
 
     private readonly Process _parent;
@@ -52,7 +52,7 @@ internal sealed class LocalClusterProcesses : IDisposable
     /// <summary>The port of the node that starts as a shard's master; shards count from 0.</summary>
     public int MasterPort(int shard) => RouterPort + 1 + (shard * ShardOffset);
 
-    /// <summary>The average of a metric over the processes that started in a role.</summary>
+    /// <summary>Averages a metric over the processes that were started with the given role, such as master or router.</summary>
     public double Average(string role, Func<Process, double> of) => _children.Where(child => child.Role == role).Average(child =>
     {
         using var process = Process.GetProcessById(child.Id);

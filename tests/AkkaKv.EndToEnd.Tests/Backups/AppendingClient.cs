@@ -22,7 +22,7 @@ internal sealed class AppendingClient : IDisposable
         _running = AppendAsync(routerPort);
     }
 
-    /// <summary>Waits until all lists take writes.</summary>
+    /// <summary>Waits until the client's appends to all its lists succeed.</summary>
     public Task ProgressAsync()
     {
         _successesInARow = 0;

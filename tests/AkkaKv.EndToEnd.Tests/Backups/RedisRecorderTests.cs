@@ -81,7 +81,7 @@ public sealed class RedisRecorderTests : IDisposable
                 : CallAsync(first, "CLUSTER", "MIGRATION", "IMPORT", $"{Slot}", $"{Slot}"));
             await Eventually.TrueAsync("the atomic migration back", async () => OwnerAt(await AwaitPointAsync()) == OwnerAt(before));
 
-            // The first master has deleted the key once, and imported it once.
+            // The first master's log has the key twice: deleted when the slot moved away, and imported when it moved back.
             Assert.Equal(2, await ReadAsync(() => _archive.Count(before with { Shards = [_archive.Points[^1].Shards[0]] }, "moved")));
         }
 

@@ -48,7 +48,7 @@ internal static class HashGenerators
 
     private static byte[] Name(int number) => ArgumentPool.Bytes(number % 2 == 0 ? $"f{number}" : number.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>Enough fields to bring the hash close to its conversion into a hash table.</summary>
+    /// <summary>Generates about 500 field-value pairs, near the size at which a hash is converted from a listpack to a hash table.</summary>
     private static IEnumerable<byte[]> Many(ArgumentPool pool)
     {
         int first = pool.Random.Next(20);

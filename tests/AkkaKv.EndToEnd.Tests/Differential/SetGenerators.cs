@@ -106,7 +106,7 @@ internal static class SetGenerators
 
     private static IEnumerable<byte[]> ScanOptions(ArgumentPool pool)
     {
-        // Scan everything in one call, so that hash table order does not matter.
+        // Use a COUNT large enough to scan the whole set in one call, so that differences in hash table order between the two servers do not matter.
         yield return ArgumentPool.Bytes(pool.Chance(90) ? "0" : pool.Pick<string>("", "abc", "99999999999999999999"));
         yield return pool.Word("COUNT");
         yield return ArgumentPool.Bytes(pool.Chance(95) ? "10000" : pool.Pick<string>("0", "-1", "x"));

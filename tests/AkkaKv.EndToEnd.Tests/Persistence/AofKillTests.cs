@@ -25,7 +25,7 @@ public sealed class AofKillTests
         var acknowledged = new long[Clients];
         for (var kill = 0; kill < Kills; kill++)
         {
-            // Some clients send one request at a time, and others pipeline many.
+            // Half of the clients send one request at a time, and the other half send pipelines of 16.
             var clients = Enumerable.Range(0, Clients)
                 .Select(client => CountAsync(node.Port, $"client:{client}", acknowledged[client], client % 2 == 0 ? 1 : 16)).ToArray();
             if (kill % 3 == 1)
@@ -114,7 +114,7 @@ public sealed class AofKillTests
         }
         catch (Exception e) when (e is IOException or System.Net.Sockets.SocketException)
         {
-            // The node was killed.
+            // The connection is expected to break, because the test kills the node.
         }
     }
 

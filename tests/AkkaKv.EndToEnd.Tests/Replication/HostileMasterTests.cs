@@ -4,10 +4,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>
-/// We are the replica of a master whose bytes are damaged, by chance or on purpose: they are refused or loaded, and the node goes on answering within its
-/// memory. Set AKKAKV_MUTATIONS for more rounds.
-/// </summary>
+/// <summary>Tests a replica whose master sends randomly or maliciously damaged bytes. The replica may reject or load them, but must keep answering and stay within a memory limit. Set AKKAKV_MUTATIONS for more rounds.</summary>
 public sealed class HostileMasterTests
 {
     private const string EndMarker = "the end of the load";
@@ -25,7 +22,7 @@ public sealed class HostileMasterTests
         using var master = new HostileMaster();
         var random = new Random(7);
 
-        // A control: the undamaged transfer must load.
+        // Check first that the replica loads the undamaged snapshot and replication stream.
         await AttachAsync(replica, master, 0, Transfer(transcript.Snapshot, transcript.Stream));
         await Eventually.TrueAsync("the whole transcript", async () => (await replica.CallAsync("GET", "end")).Text == EndMarker);
         for (var round = 1; round <= Rounds; round++)
@@ -102,7 +99,7 @@ public sealed class HostileMasterTests
     {
         var serving = master.ServeOnceAsync(bytes);
 
-        // Another name of the same host counts as another master, which avoids the retry delay and a partial resynchronisation.
+        // Alternate between two names for the master's host. The replica takes each for a new master, so it connects without a retry delay and does not try a partial resynchronisation.
         await replica.CallAsync("REPLICAOF", "NO", "ONE");
         await replica.CallAsync("REPLICAOF", round % 2 == 0 ? "127.0.0.1" : "localhost", $"{master.Port}");
         await serving;

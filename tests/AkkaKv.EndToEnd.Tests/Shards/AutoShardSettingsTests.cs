@@ -46,7 +46,7 @@ public sealed class AutoShardSettingsTests : IDisposable
         StartData(4, 5, 6);
         await Eventually.TrueAsync("half of the slots at the new nodes", async () => await SlotsOfAsync(4, 5, 6) is > 6_000 and < 10_000, Patience);
 
-        // Changes made at run time apply to the new nodes too. Two nodes are enough to take slots, so the third may still be starting.
+        // Check that the earlier ACL and CONFIG changes have reached the three new nodes. Wait for each node first: their shard can take slots with only two, so the third may still be starting.
         foreach (int number in (int[])[4, 5, 6])
         {
             await Eventually.TrueAsync($"node {number} serves", async () =>
@@ -155,7 +155,7 @@ public sealed class AutoShardSettingsTests : IDisposable
 
         foreach (int number in (int[])[1, 2, 3])
         {
-            // redis-cli also overlooks a node that is listed as failed or disconnected, as the new node is while it restarts in its shard.
+            // Wait until every data node lists the new node as connected. It is listed as failed or disconnected while it restarts to join its shard, and redis-cli ignores such nodes.
             await Eventually.TrueAsync("the newcomer at every node", async () =>
                 (await RespConnection.OnceAsync(_basePort + Data + number, "CLUSTER", "NODES")).Text.Split('\n')
                     .Any(line => line.StartsWith(id, StringComparison.Ordinal) && line.Split(' ') is [_, _, "slave", .., "connected"]), Patience);
@@ -279,7 +279,7 @@ public sealed class AutoShardSettingsTests : IDisposable
                 RespValue answer = await _connection.CallAsync("INCR", $"count:{at}");
                 if (answer.IsError)
                 {
-                    // The master that just died may have executed the increment. Finding out may also take several attempts.
+                    // The INCR failed, but the master may have executed it before dying. Read the counter to find out, retrying while the read fails too.
                     while (answer.IsError)
                     {
                         Assert.StartsWith("UNKNOWNOUTCOME", answer.Text, StringComparison.Ordinal);

@@ -5,7 +5,7 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>Slots move between masters while clients count.</summary>
+/// <summary>Tests moving hash slots between masters while clients increment counters.</summary>
 [Collection(SharedShards.Collection)]
 public sealed class SlotMoveTests(SharedShards shared)
 {

@@ -10,7 +10,7 @@ public static class DeletedKeysChecker
 {
     private const string Check = "deleted keys";
 
-    /// <summary>Checks keys that are each written once, before their deletion.</summary>
+    /// <summary>Checks that deleted keys did not reappear. Each key must have been written only once, before its deletion.</summary>
     /// <param name="history">The recorded operations on the deleted keys.</param>
     /// <param name="left">The checked keys that still exist at the end of the run.</param>
     /// <param name="allowed">The failover windows in which acknowledged deletions may be lost.</param>

@@ -3,8 +3,8 @@ using AkkaKv.Proof.Histories;
 namespace AkkaKv.Proof.Checkers;
 
 /// <summary>The result of checking one key's history for linearizability.</summary>
-/// <param name="Stretches">How many stretches of history between failovers were checked.</param>
-/// <param name="Undecided">How many stretches of history were abandoned at the search limit.</param>
+/// <param name="Stretches">How many parts of the key's history were checked. The history is split into parts at each failover.</param>
+/// <param name="Undecided">How many parts of the key's history were left undecided because the search for a sequential order reached its limit.</param>
 /// <param name="Violations">One violation for each stretch of history that no sequential order explains.</param>
 public sealed record LinearizabilityResult(int Stretches, int Undecided, IReadOnlyList<Violation> Violations);
 
@@ -14,7 +14,7 @@ public sealed record LinearizabilityResult(int Stretches, int Undecided, IReadOn
 /// </summary>
 public static class Linearizability
 {
-    /// <summary>The most operations that one search for a sequential order may try.</summary>
+    /// <summary>The maximum number of operations that the linearizability checker tries while searching for one valid sequential order.</summary>
     public const int StepsMax = 2_000_000;
 
     /// <summary>Checks one key's history for linearizability.</summary>

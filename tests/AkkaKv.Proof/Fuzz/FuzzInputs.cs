@@ -35,7 +35,7 @@ internal sealed class FuzzInputs(IFuzzTarget target, int seed)
             input = Mutator.Mutate(input, _pool.Count == 0 ? [] : _pool[_random.Next(_pool.Count)], target.Words, _random);
         }
 
-        // Keep some inputs for further mutation.
+        // Add about one in 20 fuzz inputs to the pool from which later inputs are mutated.
         if (_random.Next(20) == 0)
         {
             if (_pool.Count < PoolMax)

@@ -92,7 +92,7 @@ internal static class SoakRun
 
     private static async Task LoadAsync(TopologyWatch watch, WorkloadClient[] clients, CancellationToken stop)
     {
-        // Client operations can be recorded only after the cluster has been stable once.
+        // Wait until the cluster has been stable for the first time, because client operations cannot be recorded before that.
         while (watch.CalmAtUs < 0 && !stop.IsCancellationRequested)
         {
             await Task.Delay(50, CancellationToken.None);

@@ -40,7 +40,7 @@ public abstract class RecorderTest(ITestOutputHelper output) : BackupTest(output
         return Archive.Points.First(point => point.TimeMs > nowMs);
     }
 
-    /// <summary>Delays the requests on the tools' future connections to a node.</summary>
+    /// <summary>Delays the requests that the backup tools send to a node, on connections opened from now on.</summary>
     private protected void DelayRequests(Host node, long delayMs) => World.Fabric.Opened += client =>
     {
         if (client.Peer.Host == node.Address && Tool.Running.Any(tool => tool.Address == client.Host))

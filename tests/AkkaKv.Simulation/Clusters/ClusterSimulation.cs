@@ -59,7 +59,7 @@ internal sealed class ClusterSimulation : IDisposable
     /// <summary>Raised when a simulated process logs a line.</summary>
     public event Action<Host, string>? Logged;
 
-    /// <summary>A fault has changed data in a file that a node will load at its next start.</summary>
+    /// <summary>Raised when an injected fault has corrupted a file that a node will load at its next start.</summary>
     public event Action<Host>? Damaged;
 
     /// <summary>A stopped node's disk has gone back to an older copy, and the node cannot know that.</summary>
@@ -116,7 +116,7 @@ internal sealed class ClusterSimulation : IDisposable
 
     public IEnumerable<Host> SentinelHosts => Hosts.Where(host => host.HasSentinel);
 
-    /// <summary>All clusters that share this one's time, itself included.</summary>
+    /// <summary>All clusters that run side by side in this simulation on the same virtual clock, including this cluster.</summary>
     public IReadOnlyList<ClusterSimulation> Sites => _sites;
 
     /// <summary>
@@ -161,14 +161,14 @@ internal sealed class ClusterSimulation : IDisposable
         return true;
     }
 
-    /// <summary>Fails the simulation after the current event. For callers below the product's code, which would catch an exception.</summary>
+    /// <summary>Records a violation that fails the simulation after the current event. Use it in code that the server calls, where a thrown exception would be caught by the server.</summary>
     public void Fail(string checker, string problem) => _first._violation ??= new InvariantViolation(checker, problem);
 
     public void Count(string what) => Counts[what] = Counts.GetValueOrDefault(what) + 1;
 
     public void OnLog(Host host, string line)
     {
-        // Every process logs every other's arrival, which would be most of a trace.
+        // Skip the log lines about nodes joining. Every process logs one for every other process, so they would make up most of the trace.
         if (line.StartsWith("Node akka.tcp://", StringComparison.Ordinal))
         {
             return;

@@ -58,7 +58,7 @@ internal sealed class Topology
     /// <summary>How many shards the configuration lists now. An operator who adds one changes the files of all hosts.</summary>
     public int DeclaredShards { get; set; }
 
-    /// <summary>With one master, the quorum that the configuration lists now.</summary>
+    /// <summary>In a cluster with a single master, the quorum members that the configuration currently lists.</summary>
     public IReadOnlyList<HostPlan> QuorumNodes { get; private set; }
 
     private IEnumerable<HostPlan> DataNodes => _hosts.Where(host => host.Roles.HasFlag(RoleSet.Data));

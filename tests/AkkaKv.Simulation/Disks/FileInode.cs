@@ -76,7 +76,7 @@ internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) :
         _firstDirtyByte = None;
     }
 
-    /// <summary>Lets some of the unsynced changes reach the device, and drops the cache.</summary>
+    /// <summary>Simulates a power cut for this file: a random part of its unsynced changes reaches the disk, and the rest is lost with the page cache.</summary>
     public void CutPower(SimulationRandom random)
     {
         if (_dirtySectors.Count > 0 || _cutAt != None || _durable.Count != Length)

@@ -10,7 +10,7 @@ internal static class ReplicaLag
 {
     public static readonly Fault[] All = [new("fall-behind", FallBehind)];
 
-    /// <summary>The backlog is trimmed in blocks of 64 KB.</summary>
+    /// <summary>The size of the value that pushes a replica's offset out of the replication backlog. It must be this large because the backlog is trimmed only in blocks of 64 KB.</summary>
     private const int BulkLength = 150_000;
 
     private const int KeyTriesMax = 16;
@@ -37,7 +37,7 @@ internal static class ReplicaLag
 
         world.Cli.Order(master, ["CONFIG", "SET", "repl-backlog-size", "16kb"]);
 
-        // Only the tool may write to the target of a copy or restore.
+        // Write only to the first cluster. Any other cluster is the target of a copy or restore, to which only the backup tool may write.
         if (world == world.Sites[0])
         {
             WriteBulk(world, master, attempt: 0);

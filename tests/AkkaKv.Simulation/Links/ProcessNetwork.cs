@@ -62,7 +62,7 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
 
     public void IsOwnHost(string other, Action<bool> done) => workers.Run(() => done(other == host));
 
-    /// <summary>The socket thread may handle other events for a moment before it finishes its current poll.</summary>
+    /// <summary>Simulates deferring an action until the socket thread finishes its current poll. The action runs after a short delay, as the real thread may handle other socket events first.</summary>
     public bool TryAtEndOfRound(Action action)
     {
         if (life.IsInSocketEvent)
@@ -75,7 +75,7 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
 
     public bool CanResolve(string other) => IPAddress.TryParse(other, out _);
 
-    /// <summary>The process has ended, and its kernel closes its sockets. After a power cut it does not.</summary>
+    /// <summary>Simulates the end of a process: its connections are closed, or after a power cut they vanish without the peers being told.</summary>
     public void End(bool isPowerCut)
     {
         _listeners.ForEach(listener => listener.Dispose());

@@ -52,7 +52,7 @@ internal sealed class MetadataChecker
         {
             Look(target, key, atTarget => Look(move.Source, key, atSource =>
             {
-                // The source still serves the key, so the target was looked at before the handover.
+                // Keep the observations only if the source shard still serves the key, which proves that the target shard was inspected before the slot changed owner.
                 if (atSource.Idle is { IsError: false, IsNull: false } && atTarget.Info.IsMaster)
                 {
                     _before[move] = new StateBeforeMove(key, atSource, target, atTarget.Info["master_replid"]);
@@ -63,7 +63,7 @@ internal sealed class MetadataChecker
 
     private void Compare(WatchedMove move, StateBeforeMove before, KeyObservation after)
     {
-        // A restart or a failover gives the target another replication id.
+        // Skip the comparison if the slot move's target has restarted or failed over, which shows as a new replication id.
         if (after.Idle is not { IsError: false, IsNull: false } || !after.Info.IsMaster || after.Info["master_replid"] != before.TargetHistory)
         {
             return;

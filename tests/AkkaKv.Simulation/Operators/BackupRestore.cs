@@ -5,7 +5,7 @@ using AkkaKv.Simulation.Failures;
 
 namespace AkkaKv.Simulation.Operators;
 
-/// <summary>The manual's steps for backing up a shard with a quorum and restoring it, up to the point where the loss is accepted.</summary>
+/// <summary>Performs the documented procedure for backing up and restoring a shard with a quorum. It stops before the operator accepts the data loss.</summary>
 internal sealed class BackupRestore
 {
     private const long StepMaxMs = 30_000;
@@ -22,13 +22,10 @@ internal sealed class BackupRestore
     /// <summary>The bytes of the backed-up RDB file.</summary>
     public byte[] File => _backup;
 
-    /// <summary>
-    /// Whether the restore steps apply to a cluster. They do not if the sentinels assign the shards, since SIGTERM would move the slots away. The sentinels
-    /// must keep running, too.
-    /// </summary>
+    /// <summary>Whether the manual restore procedure, which stops a shard's nodes with SIGTERM, works for a cluster. The cluster needs a quorum, sentinels on separate hosts so that they keep running, and shards that the sentinels do not assign, since SIGTERM would then move the slots away.</summary>
     public static bool Fits(ClusterOptions options) => options is { HasQuorum: true, SentinelsShareHosts: false, Layout: not Layout.FoundShards };
 
-    /// <summary>Has a master save, and copies its file. Null if it could not.</summary>
+    /// <summary>Runs SAVE on a random master and copies its RDB file. Returns null if the save fails.</summary>
     public static BackupRestore? TakeBackup(ClusterSimulation world)
     {
         var master = world.Random.Pick([.. world.Monitoring.Masters]);
@@ -40,9 +37,7 @@ internal sealed class BackupRestore
             : null;
     }
 
-    /// <summary>
-    /// Simulates a mistake: the operator restores one node as if it had no quorum, and keeps its <c>quorum.json</c>. The shard must keep its current data.
-    /// </summary>
+    /// <summary>Simulates an operator's mistake: restoring a backup on only one node of a shard with a quorum, without deleting that node's <c>quorum.json</c>. The shard must keep its current data and not roll back to the backup.</summary>
     public static bool RestoreOneNode(FaultContext scene, Host node)
     {
         const int StopTriesMax = 30;
@@ -69,10 +64,7 @@ internal sealed class BackupRestore
         return true;
     }
 
-    /// <summary>
-    /// A node that went on while it could not write <c>quorum.json</c> may take its own files for a backup after a crash. The operator then does what its log
-    /// says.
-    /// </summary>
+    /// <summary>A node that kept running while it could not write <c>quorum.json</c> may, after a crash, mistake its own data files for a restored backup. This simulates the operator, who then deletes <c>quorum.json</c> as the node's log asks.</summary>
     public static void WatchStaleRecords(ClusterSimulation world)
     {
         HashSet<Host> stale = [];
@@ -123,7 +115,7 @@ internal sealed class BackupRestore
         DeleteRecordWhenAsked(scene.World, node);
     });
 
-    /// <summary>A node that refuses the restored files logs that it will fetch the shard's data once <c>quorum.json</c> is deleted.</summary>
+    /// <summary>Simulates the operator deleting a node's <c>quorum.json</c> when the node refuses to start with restored files and asks for that. The node then fetches the shard's data.</summary>
     private static void DeleteRecordWhenAsked(ClusterSimulation world, Host node) => world.Queue.AfterMs(LookEveryMs, () =>
     {
         if (node.Process is null && node.StartError.Contains($"delete {PathOf(node, "quorum.json")}", StringComparison.Ordinal))

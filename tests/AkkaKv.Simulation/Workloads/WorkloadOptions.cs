@@ -22,7 +22,7 @@ internal enum WorkloadKind
     Cache,
     ColdKeys,
 
-    /// <summary>A client of write-once keys, and a subscriber to their keyspace events. It sets notify-keyspace-events.</summary>
+    /// <summary>A workload with one client that writes each key once, and one that subscribes to the keyspace events of these keys. It sets <c>notify-keyspace-events</c>.</summary>
     KeyspaceEvents,
     MultiKey,
     KeyExpiry,
@@ -31,7 +31,7 @@ internal enum WorkloadKind
     Lock,
     SharedCounter,
 
-    /// <summary>Transactions by a library that repeats them after a disconnect.</summary>
+    /// <summary>A workload of transactions from a client library that resends them after a disconnect.</summary>
     RetriedTransactions,
 
     /// <summary>Scripts that do not declare their keys. They reach the right shard only by luck, or over the connection of an earlier request.</summary>
@@ -64,7 +64,7 @@ internal sealed record WorkloadOptions
     /// <summary>The module types in the workload. Each adds one client, whose requests come on top of <see cref="RequestsPerSecond"/>.</summary>
     public IReadOnlyList<ModuleKind> ModuleKinds { get; init; } = [];
 
-    /// <summary>Further clients write indexed documents, search them, and create and drop indexes. They need database 0.</summary>
+    /// <summary>Whether the workload has extra clients that write indexed documents, search them, and create and drop search indexes. These clients require database 0.</summary>
     public bool HasSearch { get; init; }
 
     /// <summary>The approximate total rate of all clients while the cluster answers.</summary>
@@ -73,7 +73,7 @@ internal sealed record WorkloadOptions
     /// <summary>The share of the clients that talk to data nodes instead of a router.</summary>
     public double DirectShare { get; init; } = 0.3;
 
-    /// <summary>The share of a sequential client's steps that are pipelines.</summary>
+    /// <summary>The fraction of a sequential client's sends that are pipelines rather than single requests.</summary>
     public double PipelineShare { get; init; } = 0.2;
 
     /// <summary>The longest that a client waits for a reply; each draws its own timeout.</summary>
@@ -82,7 +82,7 @@ internal sealed record WorkloadOptions
     /// <summary>The database that all clients select.</summary>
     public int Database { get; init; }
 
-    /// <summary>About how much <see cref="WorkloadKind.Cache"/> writes in a minute. To cause eviction, maxmemory must leave less room.</summary>
+    /// <summary>About how many bytes the <see cref="WorkloadKind.Cache"/> workload writes in a minute. Eviction happens only if maxmemory leaves less free memory than this.</summary>
     public int CacheBytes { get; init; } = 3 << 20;
 
     /// <summary>Clients also use commands of Redis 8.8 and Valkey 9.1.</summary>
@@ -111,7 +111,7 @@ internal sealed record WorkloadOptions
     {
         var share = random.Pick(0.15, 0.3, 0.6);
 
-        // Every simulation has a frequent writer, and keys that no client touches during faults.
+        // Every simulation includes one workload that writes often, and one whose keys no client touches while faults are injected.
         WorkloadKind[] always = [random.Pick(WorkloadKind.Strings, WorkloadKind.Lists, WorkloadKind.Transactions), WorkloadKind.ColdKeys];
         return new WorkloadOptions
         {

@@ -4,7 +4,7 @@ using AkkaKv.Network;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>The file of a Unix socket: who may use it, and what happens to one that is there already.</summary>
+/// <summary>Tests the permissions of a Unix socket's file, and what happens if the file already exists.</summary>
 public sealed class UnixAcceptorTests : IDisposable
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);

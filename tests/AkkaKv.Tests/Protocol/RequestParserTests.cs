@@ -14,7 +14,7 @@ public sealed class RequestParserTests
         var batch = new RequestBatch();
         var seen = new StringBuilder();
 
-        // A host keeps only what was not consumed, at the front of its buffer: so the bytes move between the calls.
+        // Like a real connection, keep only the unparsed bytes, at the front of the buffer. Their position therefore changes between calls to the parser.
         byte[] buffer = new byte[input.Length];
         int held = 0;
         int fed = 0;

@@ -9,7 +9,7 @@ using Google.Protobuf;
 
 namespace AkkaKv.Tests.Remoting;
 
-/// <summary>Connections that one of the two nodes gives up while they open.</summary>
+/// <summary>Tests connections between two nodes that one side abandons during the handshake.</summary>
 public sealed class AbandonedHandshakeTests
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);

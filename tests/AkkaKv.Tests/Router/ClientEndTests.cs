@@ -3,7 +3,7 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>When the router ends a client's connection, and what it does first.</summary>
+/// <summary>Tests when the router closes a client's connection, and which requests it still executes and answers before that.</summary>
 public sealed class ClientEndTests() : RouterTest(shards: 3)
 {
     [Fact]

@@ -4,7 +4,7 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>The master is declared by a host name, and all nodes report addresses.</summary>
+/// <summary>Tests sentinels whose configuration names the master by host name, while the nodes themselves report IP addresses.</summary>
 public class NamedNodeTests
 {
     private readonly SentinelGroupSimulation _world = new();

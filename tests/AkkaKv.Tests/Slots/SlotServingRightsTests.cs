@@ -50,7 +50,7 @@ public sealed class SlotServingRightsTests
         Assert.False(_rights.IsAwaited(5, now: 1_400));
     }
 
-    /// <summary>The hash slot belonged to another shard for one version of the slot map, which this master never received.</summary>
+    /// <summary>In this test a hash slot moves to another shard and back, and the master never receives the slot map version in between.</summary>
     [Fact]
     public void A_slot_that_has_come_back_is_awaited_too()
     {

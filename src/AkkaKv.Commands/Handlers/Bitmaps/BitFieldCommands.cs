@@ -72,7 +72,7 @@ internal static class BitFieldCommands
         }
     }
 
-    /// <summary>Executes one operation and writes its reply. Returns true if the value changed.</summary>
+    /// <summary>Executes one BITFIELD operation and writes its reply. Returns true if it changed the string.</summary>
     private static bool Execute(CommandContext context, Span<byte> value, in BitFieldStep step)
     {
         BitFieldType type = step.Type;

@@ -10,7 +10,7 @@ namespace AkkaKv.Commands.Handlers.Connection;
 /// <summary>A connection as CLIENT LIST and CLIENT INFO show it: <c>name=value</c> pairs in Redis's order.</summary>
 internal static class ClientDescription
 {
-    /// <summary>Appends a connection's line, without the line break.</summary>
+    /// <summary>Appends the CLIENT LIST line that describes a connection, without a line break.</summary>
     /// <param name="text">The builder that receives the connection's line.</param>
     /// <param name="session">The connection to describe.</param>
     /// <param name="nowMs">The current time in Unix milliseconds.</param>

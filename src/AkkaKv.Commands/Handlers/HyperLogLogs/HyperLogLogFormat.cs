@@ -14,7 +14,7 @@ internal static class HyperLogLogFormat
     /// <summary>Bits of a hash that choose the register.</summary>
     public const int IndexBits = 14;
 
-    /// <summary>The hash bits that are searched for the first set bit. A register's highest value is one more than this.</summary>
+    /// <summary>The number of hash bits in which a HyperLogLog looks for the first set bit. The highest register value is this number plus one.</summary>
     public const int PatternBits = 64 - IndexBits;
 
     /// <summary>The size of the HyperLogLog header, which precedes the registers.</summary>
@@ -57,9 +57,9 @@ internal static class HyperLogLogFormat
         return (value[HeaderSize - 1] & StaleFlag) == 0;
     }
 
-    /// <summary>Caches an estimate in the header.</summary>
+    /// <summary>Caches the cardinality estimate in the HyperLogLog's header.</summary>
     public static void WriteEstimate(Span<byte> value, long estimate) => BinaryPrimitives.WriteInt64LittleEndian(value[EstimateOffset..], estimate);
 
-    /// <summary>Invalidates the cached estimate.</summary>
+    /// <summary>Marks the HyperLogLog's cached cardinality estimate as stale.</summary>
     public static void MarkStale(Span<byte> value) => value[HeaderSize - 1] |= StaleFlag;
 }

@@ -26,7 +26,7 @@ public enum ExpiryConditions
 /// <summary>Reads and applies <see cref="ExpiryConditions"/>.</summary>
 public static class ExpiryCondition
 {
-    /// <summary>The condition that a word names; <see cref="ExpiryConditions.None"/> for any other word.</summary>
+    /// <summary>Parses an EXPIRE option (NX, XX, GT or LT). Returns <see cref="ExpiryConditions.None"/> for any other word.</summary>
     public static ExpiryConditions Of(ReadOnlySpan<byte> word) =>
         Ascii.EqualsIgnoreCase(word, "NX"u8) ? ExpiryConditions.IfNone
         : Ascii.EqualsIgnoreCase(word, "XX"u8) ? ExpiryConditions.IfAny
@@ -34,8 +34,8 @@ public static class ExpiryCondition
         : Ascii.EqualsIgnoreCase(word, "LT"u8) ? ExpiryConditions.IfEarlier
         : ExpiryConditions.None;
 
-    /// <summary>Reads the conditions from argument <paramref name="first"/> on.</summary>
-    /// <returns>Null on success, otherwise the whole error reply.</returns>
+    /// <summary>Parses EXPIRE's options (NX, XX, GT, LT), starting at argument <paramref name="first"/>.</summary>
+    /// <returns>Null if the EXPIRE options are valid; otherwise the full text of the error reply.</returns>
     public static string? Parse(in Arguments arguments, int first, out ExpiryConditions conditions)
     {
         conditions = ExpiryConditions.None;
@@ -62,7 +62,7 @@ public static class ExpiryCondition
         return (conditions & Both) == Both ? "ERR GT and LT options at the same time are not compatible" : null;
     }
 
-    /// <summary>Whether a key that expires at <paramref name="present"/> (-1: never) takes the expiry <paramref name="wanted"/>.</summary>
+    /// <summary>Whether the EXPIRE options allow changing a key's expiry from <paramref name="present"/> (-1: no expiry) to <paramref name="wanted"/>.</summary>
     public static bool Allows(this ExpiryConditions conditions, long present, long wanted)
     {
         bool has = present != -1;

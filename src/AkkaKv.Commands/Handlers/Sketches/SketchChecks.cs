@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Handlers.Sketches;
 /// <summary>Checks shared by the count-min sketch, top-k and t-digest commands. A check that returns false has written the error.</summary>
 internal static class SketchChecks
 {
-    /// <summary>Writes <paramref name="error"/> unless the condition holds.</summary>
+    /// <summary>Replies with <paramref name="error"/> if the condition is false. Returns the condition.</summary>
     public static bool Require(this CommandContext context, bool condition, ReadOnlySpan<byte> error)
     {
         if (!condition)

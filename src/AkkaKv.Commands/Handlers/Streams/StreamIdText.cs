@@ -10,7 +10,7 @@ internal static class StreamIdText
 
     private static ReadOnlySpan<byte> Invalid => "ERR Invalid stream ID specified as stream command argument"u8;
 
-    /// <summary>Parses an explicit id. On failure the error is written.</summary>
+    /// <summary>Parses a stream entry id given as numbers, without "*", "-" or "+". On failure, writes the error reply and returns false.</summary>
     /// <param name="context">The running stream command.</param>
     /// <param name="index">The index of the argument with the entry id.</param>
     /// <param name="id">Receives the entry id; a missing sequence number is 0.</param>

@@ -40,7 +40,7 @@ public sealed class LongestCommonSubsequence
     /// <summary>The length of the longest common subsequence in bytes.</summary>
     public int Length => (int)_lengths[^1];
 
-    /// <summary>The memory that the table takes for strings of these lengths.</summary>
+    /// <summary>The size in bytes of the dynamic programming table that LCS needs for two strings of the given lengths.</summary>
     public static long TableBytes(long firstLength, long secondLength) => (firstLength + 1) * (secondLength + 1) * sizeof(uint);
 
     /// <summary>The bytes of the longest common subsequence.</summary>

@@ -26,7 +26,7 @@ internal readonly unsafe struct CuckooBuckets(uint count, int size)
 
     public int Size => size;
 
-    /// <summary>The first slot of the item's two buckets that holds <paramref name="content"/>; null if none does.</summary>
+    /// <summary>Searches an item's two cuckoo filter buckets for the byte <paramref name="content"/>. Returns the address of the first match, or null.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public byte* Find(byte* data, CuckooItem item, byte content)
     {
@@ -39,10 +39,7 @@ internal readonly unsafe struct CuckooBuckets(uint count, int size)
         new ReadOnlySpan<byte>(At(data, item.Home), size).Count(item.Fingerprint) + new ReadOnlySpan<byte>(At(data, item.Alternative), size)
             .Count(item.Fingerprint);
 
-    /// <summary>
-    /// Stores an item whose buckets are full by displacing a fingerprint to its other bucket, which may displace the next. Victims are taken in turn and not
-    /// at random, so replicas do the same. False: no free slot was reached, and every move is undone.
-    /// </summary>
+    /// <summary>Inserts an item whose two cuckoo filter buckets are full, by evicting a fingerprint to its alternate bucket, which may evict another. Victims are chosen round-robin, not at random, so that replicas get the same result. If no free position is reached, undoes all moves and returns false.</summary>
     public bool TryDisplace(byte* data, CuckooItem item, int movesMax)
     {
         for (var move = 0; move < movesMax; move++)
@@ -67,7 +64,7 @@ internal readonly unsafe struct CuckooBuckets(uint count, int size)
         return false;
     }
 
-    /// <summary>Puts a fingerprint into its first cuckoo bucket, and returns the fingerprint that it displaced.</summary>
+    /// <summary>Swaps an item's fingerprint with one in the item's first cuckoo filter bucket, and returns the evicted fingerprint.</summary>
     private CuckooItem Exchange(byte* data, CuckooItem item, int move)
     {
         var slot = At(data, item.Home) + (move % size);

@@ -2,10 +2,7 @@ using AkkaKv.Keyspace.Values.Filters;
 
 namespace AkkaKv.Keyspace.Values.CuckooFilters;
 
-/// <summary>
-/// Changes a cuckoo filter. Layers, buckets and slots are tried in RedisBloom's order, so that the same commands give the same bytes. Valid as long as its
-/// entry.
-/// </summary>
+/// <summary>Modifies a cuckoo filter. It tries layers and bucket positions in the same order as RedisBloom, so that the same commands produce the same bytes. The editor is valid as long as the key's database entry is.</summary>
 public readonly unsafe struct CuckooEditor
 {
     // A cuckoo filter tries to empty and free its newest layer once the deletions exceed this fraction of its remaining items.
@@ -73,8 +70,8 @@ public readonly unsafe struct CuckooEditor
         return true;
     }
 
-    /// <summary>Moves fingerprints to free slots of older layers, and frees the newest layers if that empties them.</summary>
-    /// <param name="allLayers">Whether to continue after the first layer that cannot be emptied.</param>
+    /// <summary>Compacts the cuckoo filter: moves fingerprints from newer layers into free bucket positions of older layers, and frees the newest layers if they become empty.</summary>
+    /// <param name="allLayers">Whether to go on compacting older layers of the cuckoo filter after one layer could not be emptied.</param>
     public void Compact(bool allLayers)
     {
         _location.BeginChange();

@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Values.Hashes;
 /// </summary>
 public readonly unsafe ref struct HashView
 {
-    // A time at which no field has expired.
+    // A timestamp earlier than any expiry, used as the current time so that no hash field counts as expired.
     private const long BeforeAll = long.MinValue;
 
     // How many random draws may hit expired fields before falling back to a linear scan.
@@ -174,7 +174,7 @@ public readonly unsafe ref struct HashView
             : new HashEnumerator(Pack, Listpack.HeadSize, hasExpiries: false);
     }
 
-    /// <summary>A field at random, each about equally likely; <see cref="Count"/> must not be 0.</summary>
+    /// <summary>Picks a random field of the hash, each with about the same probability. <see cref="Count"/> must not be 0.</summary>
     /// <param name="random">64 random bits that select the field.</param>
     public HashField Random(ulong random)
     {
@@ -194,10 +194,7 @@ public readonly unsafe ref struct HashView
         return new HashField(Listpack.Get(pack, at), Listpack.Get(pack, Listpack.Behind(pack, at)));
     }
 
-    /// <summary>
-    /// Visits a few fields and returns the cursor to continue with; starts with 0, and is finished when it returns 0. Every field that is there from start to
-    /// end is visited at least once, whatever happens between the calls. A compact hash is visited at once.
-    /// </summary>
+    /// <summary>Visits a few fields of the hash and returns the next cursor. A scan starts at cursor 0 and ends when 0 is returned. Every field that exists throughout the scan is visited at least once, even if the hash changes between calls. A listpack-encoded hash is visited in one call.</summary>
     public ulong Scan<TState>(ulong cursor, ref TState state, HashFieldVisitor<TState> visit)
     {
         if (!IsPacked)
@@ -219,7 +216,7 @@ public readonly unsafe ref struct HashView
 
     private HashField RandomUnexpired(ulong random)
     {
-        // Sample a table at random. For a listpack, or if most fields have expired, scan to a random index instead.
+        // For a hash stored as a hash table, draw random fields until one has not expired. For a listpack, or if all draws hit expired fields, iterate to a random index instead.
         for (var draw = 0; !IsPacked && draw < DrawsAtRandom; draw++)
         {
             var drawn = TableIteration.Random(Fields.Table, random).Entry;

@@ -11,7 +11,7 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// </remarks>
 internal static unsafe class JsonBinaryFormat
 {
-    /// <summary>The largest JSON array or object that is stored packed, in bytes.</summary>
+    /// <summary>The maximum size in bytes of a JSON array or object that is stored as one contiguous run of bytes.</summary>
     public const int PackedMax = 4096;
 
     /// <summary>The size in bytes of a cell, which holds one child of a large JSON array or object: a tag byte and a 64-bit number or address.</summary>
@@ -28,7 +28,7 @@ internal static unsafe class JsonBinaryFormat
     public const byte False = 0xC1;
     public const byte True = 0xC2;
 
-    /// <summary>The tag in the name and value cells of a member that was removed from a JSON table.</summary>
+    /// <summary>The tag byte that marks the name and value of a removed member in a large JSON object.</summary>
     public const byte Vacant = 0xC3;
     public const byte Int16 = 0xC4;
     public const byte Int32 = 0xC5;
@@ -37,8 +37,7 @@ internal static unsafe class JsonBinaryFormat
     public const byte Float32 = 0xC8;
     public const byte Float64 = 0xC9;
 
-    // The tags that mean "the value is in a separate memory block" (a box or a table) occur only in the fixed-size cells that hold a large container's
-    // children, never inside a contiguously encoded JSON value.
+    // Tag bytes which say that a JSON value is stored in separately allocated memory. They occur only in the fixed-size cells that hold the children of a large array or object, never inside a contiguously encoded JSON value.
     public const byte Box = 0xCA;
     public const byte ArrayTable = 0xCB;
     public const byte ObjectTable = 0xCC;
@@ -50,7 +49,7 @@ internal static unsafe class JsonBinaryFormat
     public const byte Decimal = 0xD0;
     public const int DecimalScaleMax = 15;
 
-    // After the tag of a JSON string, array or object, the content length follows in 16 bits, or with the flag Wide in 32.
+    // The tag bytes of a JSON string, array and object. The tag is followed by the content length: 16 bits, or 32 bits if the tag has the <c>Wide</c> flag.
     public const byte String = 0xE0;
     public const byte Array = 0xE1;
     public const byte Object = 0xE2;
@@ -132,10 +131,7 @@ internal static unsafe class JsonBinaryFormat
     /// </summary>
     public static byte SizeClassOf(byte* cell) => (byte)(Read<ulong>(cell) >> AddressBits);
 
-    /// <summary>
-    /// Makes a JSON cell, the fixed-size holder of one value, point to a separate memory block. The block holds either one encoded value (a box) or the
-    /// children of a large array or object (a table).
-    /// </summary>
+    /// <summary>Makes the fixed-size cell that represents a JSON value point to separately allocated memory. That memory holds either one encoded value or the children of a large array or object.</summary>
     public static void Refer(byte* cell, byte tag, byte* block, byte sizeClass) => Write(cell, tag, (ulong)block | ((ulong)sizeClass << AddressBits));
 
     /// <summary>Reads the number that follows a JSON value's tag byte.</summary>
@@ -143,7 +139,7 @@ internal static unsafe class JsonBinaryFormat
     public static T Read<T>(byte* value)
         where T : unmanaged => Unsafe.ReadUnaligned<T>(value + 1);
 
-    /// <summary>Writes a JSON value's tag byte and the number after it.</summary>
+    /// <summary>Writes the binary form of a JSON value that consists of a tag byte followed by a number.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Write<T>(byte* target, int tag, T number)
         where T : unmanaged

@@ -9,7 +9,7 @@ internal ref struct ListpackAppender
     private int _at;
     private int _added;
 
-    /// <param name="buffer">The listpack, followed by room for the elements to add.</param>
+    /// <param name="buffer">A buffer that starts with the listpack and has enough free space after it for the new elements.</param>
     public ListpackAppender(Span<byte> buffer)
     {
         _buffer = buffer;

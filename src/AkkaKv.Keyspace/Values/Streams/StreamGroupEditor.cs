@@ -54,7 +54,7 @@ public readonly unsafe ref struct StreamGroupEditor
         }
     }
 
-    /// <summary>Sets the last entry that was delivered to a group, and how many it has read.</summary>
+    /// <summary>Sets a consumer group's last delivered entry id and its count of entries read.</summary>
     public void SetPosition(StreamGroup group, StreamId lastId, long entriesRead)
     {
         BeginChange(group);
@@ -164,7 +164,7 @@ public readonly unsafe ref struct StreamGroupEditor
         EndChange(group, before);
     }
 
-    /// <summary>Makes an entry pending without a consumer, after the other nacked entries.</summary>
+    /// <summary>Marks a stream entry as nacked: pending in the group but owned by no consumer. It is queued behind the entries that were nacked earlier.</summary>
     public void Nack(StreamGroup group, StreamId id, long deliveries) => SetPending(group, default, id, deliveredAtMs: 0, deliveries);
 
     /// <summary>Removes a pending entry. False if it was not pending.</summary>
@@ -187,12 +187,12 @@ public readonly unsafe ref struct StreamGroupEditor
         return true;
     }
 
-    /// <summary>The pending entries that were last delivered at a time or before. The first call for a group orders all its pending entries by time.</summary>
+    /// <summary>Returns a consumer group's pending entries whose last delivery was at or before the given time. The first call for a group builds an index of all its pending entries by delivery time.</summary>
     public IdlePendingEntries DeliveredBy(StreamGroup group, long timeMs)
     {
         if (!group.State->IsOrderedByTime)
         {
-            // Snapshots do not read the time-ordered tree of pending entries, so building it needs no copy for them.
+            // Build the tree that orders pending entries by delivery time. Running snapshots never read this tree, so no old state has to be preserved for them.
             var before = Heap.UsedBytes;
             var byTime = new IdTree(&group.State->ByTime, Heap);
             group.State->IsOrderedByTime = true;
@@ -231,7 +231,7 @@ public readonly unsafe ref struct StreamGroupEditor
         }
     }
 
-    /// <summary>Saves the old state for snapshots that have not visited it: the group's position, a consumer, or one delivery.</summary>
+    /// <summary>Called before a consumer group changes. Preserves the old state of the group's position, a consumer or one pending entry for running snapshots that have not written it yet.</summary>
     private void BeginChange(StreamGroup group, StreamConsumer consumer = default, StreamId? delivery = null)
     {
         _location.BeginChange();

@@ -3,8 +3,8 @@ using AkkaKv.Keyspace.Values.Packed;
 namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>
-/// A node of a stream: up to some hundred entries in one listpack, in Redis's format. It begins with the master entry, whose fields entries with the same
-/// fields need not repeat, and to whose id theirs are relative:
+/// One node of a Redis stream: up to a few hundred entries in one listpack, in Redis's format. The listpack begins with a master entry. Later entries store
+/// their ids relative to its id, and omit their field names if they equal its names. The layouts of the master entry and of both kinds of entry are:
 /// <code>
 /// count, deleted, number of fields, field…, 0
 /// flags, milliseconds, sequence, number of fields, field, value…, number of elements before this one
@@ -33,7 +33,7 @@ internal readonly ref struct StreamNode
     /// <summary>The stream node's whole listpack.</summary>
     public ReadOnlySpan<byte> Pack { get; }
 
-    /// <summary>The id that the ids of the entries are relative to.</summary>
+    /// <summary>The base id of the stream node. Each entry in the node stores its id as a difference from this id.</summary>
     public StreamId MasterId { get; }
 
     /// <summary>The number of the stream node's entries that are not deleted.</summary>
@@ -74,7 +74,7 @@ internal readonly ref struct StreamNode
         return Listpack.Next(Pack, Skip(Pack, entry.BodyAt, elements));
     }
 
-    /// <summary>Where the entry before an offset starts, or -1; the offset is that of an entry or the end.</summary>
+    /// <summary>Returns the listpack offset of the previous stream entry, or -1 if there is none. The given offset must be the start of a stream entry or the end of the listpack.</summary>
     public int Before(int at)
     {
         var countAt = Listpack.Previous(Pack, at);
@@ -179,7 +179,7 @@ internal readonly ref struct StreamNode
 }
 
 /// <summary>The id, flags and listpack offsets of an entry in a stream node.</summary>
-/// <param name="At">The offset of the entry's flags.</param>
+/// <param name="At">The listpack offset at which the stream entry starts, which is where its flags are stored.</param>
 /// <param name="Flags">The stream entry's flags: deleted, and same fields as the master entry.</param>
 /// <param name="Id">The id of the stream entry.</param>
 /// <param name="FieldCount">The number of fields of the stream entry.</param>

@@ -14,10 +14,10 @@ internal struct TDigestHeader
     /// <summary>The number of observations in the t-digest.</summary>
     public long Weight;
 
-    /// <summary>Number of passes that have combined centroids.</summary>
+    /// <summary>How many times the t-digest has been compressed by merging centroids.</summary>
     public long Compressions;
 
-    /// <summary>The weight of <see cref="UnmergedCount"/> centroids.</summary>
+    /// <summary>The total weight of the centroids added since the t-digest's last compression; see <see cref="UnmergedCount"/>.</summary>
     public long UnmergedWeight;
 
     /// <summary>The number of centroids added since the last compression. Only TDIGEST.INFO may depend on it: as in Redis, it is zero after loading.</summary>
@@ -25,7 +25,7 @@ internal struct TDigestHeader
 
     public int Compression;
 
-    /// <summary>Redis's capacity for centroids and buffered values. Batches are split at this size, so that they combine as in Redis.</summary>
+    /// <summary>How many centroids and buffered values Redis's t-digest holds before it compresses. Added values are split into batches at this size, so that centroids are merged as in Redis.</summary>
     public readonly int Capacity => (6 * Compression) + 10;
 
     public static TDigestHeader Empty(int compression) => new() { Compression = compression, Min = double.MaxValue, Max = double.MinValue };
@@ -34,11 +34,11 @@ internal struct TDigestHeader
 /// <summary>A t-digest centroid: neighbouring observations, of which only the mean and the count are kept.</summary>
 /// <param name="Mean">The mean of the centroid's observations.</param>
 /// <param name="Weight">The number of observations in the centroid.</param>
-/// <param name="Before">The weight of all earlier centroids, by which a rank is found without a scan.</param>
+/// <param name="Before">The total weight of all earlier centroids, stored so that a rank can be found without scanning them.</param>
 internal record struct Centroid(double Mean, double Weight, double Before = 0)
 {
     public const int Size = 24;
 
-    /// <summary>The rank that corresponds to the centroid's mean.</summary>
+    /// <summary>The estimated rank of the centroid's mean among all observations of the t-digest.</summary>
     public readonly double Middle => Before + (Weight / 2);
 }

@@ -17,7 +17,7 @@ public readonly ref struct TopKEditor
 
     private TopKView View => new(_location.Entry);
 
-    /// <summary>Adds a new key with an empty list of dimensions that <see cref="TopKView.Allows"/>.</summary>
+    /// <summary>Creates a key that holds an empty top-k list. The list's dimensions must pass <see cref="TopKView.Allows"/>.</summary>
     public static TopKView Create(Database database, ReadOnlySpan<byte> key, int k, int width, int depth, double decay, int textBytes = 0)
     {
         var list = new TopKView(ZeroFilledSketchAllocator.Create(database, key, DataType.TopK, TopKView.SizeOf(k, width, depth) + textBytes).Entry);
@@ -86,10 +86,7 @@ public readonly ref struct TopKEditor
         return highest;
     }
 
-    /// <summary>
-    /// As in Redis, an item that sifts down the top-k min-heap passes an item of equal count only in its first step. This order decides which of several items
-    /// with equal counts is expelled next.
-    /// </summary>
+    /// <summary>Sifts an item down the top-k list's min-heap. As in Redis, it swaps with a child of equal count only on its first move. This tie-break decides which of several items with equal counts is expelled next.</summary>
     private static void SiftDown(Span<TopKHeapItem> heap, int start)
     {
         var moving = heap[start];

@@ -11,14 +11,14 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 /// </summary>
 internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAllocator blocks, ModuleFields fields)
 {
-    // The most links that Redis accepts in a layer.
+    // The maximum number of links that Redis accepts for one graph node in one layer when it loads a vector set.
     private const int SavedLinksMax = 4 * VectorSetParameters.MMax;
 
-    // For each graph node in file order: its id in the file, and where its layers start in _links.
+    // For each graph node of the vector set being loaded, in file order: its saved id, and the index in <c>_links</c> at which its links start.
     private readonly List<ulong> _savedIds = [];
     private readonly List<int> _starts = [];
 
-    // For each layer of each node: the count of links, then the sorted ids.
+    // The saved links of the vector set's graph. For each layer of each graph node it holds the number of links, followed by the neighbours' ids in sorted order.
     private readonly List<ulong> _links = [];
 
     public static void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields)
@@ -29,7 +29,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAlloca
         var parts = (SavedVectorSetFields)TakeAtMost(fields, (int)(SavedVectorSetFields.Projection | SavedVectorSetFields.Attributes));
         var isProjected = parts.HasFlag(SavedVectorSetFields.Projection);
 
-        // The first Redis releases with vector sets did not save the graph parameter M.
+        // A saved M of 0 means the default: the first Redis releases with vector sets did not save this HNSW parameter.
         var m = settings >> VectorSetSaver.MShift;
         var shape = new VectorSetParameters(
             dimensions, (Quantization)(byte)settings, m == 0 ? VectorSetParameters.MDefault : m,
@@ -116,7 +116,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAlloca
 
             CollectionsMarshal.AsSpan(_links)[^count..].Sort();
 
-            // The saved distance of a node's longest link is skipped, because all distances are computed again.
+            // Skip the saved distance to the graph node's farthest neighbour, because all distances are recomputed after loading.
             if (version > 0)
             {
                 fields.TakeNumber();

@@ -46,7 +46,7 @@ internal unsafe struct VectorSetElementData
 {
     public GraphNode* Node;
 
-    /// <summary>The separate block that holds the element's attributes; null if it has none.</summary>
+    /// <summary>The address of the vector set element's attributes, which are allocated separately; null if it has none.</summary>
     public byte* AttributesStart;
 
     public int AttributesLength;

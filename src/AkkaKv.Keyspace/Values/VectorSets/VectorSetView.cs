@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>Decides by their attributes which elements a search may return. An element without attributes is never returned, and not asked about.</summary>
+/// <summary>Filters the results of a vector set search by the elements' attributes. An element without attributes is excluded without calling the filter.</summary>
 public interface IAttributeFilter
 {
     /// <summary>Whether an element with these attributes may be returned. It must not search a vector set.</summary>
@@ -19,7 +19,7 @@ public readonly unsafe ref struct VectorSetView
 
     internal VectorSetView(VectorSetRoot* root) => _root = root;
 
-    /// <summary>The parameters that were fixed when the set was created.</summary>
+    /// <summary>The vector set's parameters, which are fixed when it is created.</summary>
     public VectorSetParameters Shape => _root->Shape;
 
     /// <summary>The number of elements in the vector set.</summary>
@@ -39,7 +39,7 @@ public readonly unsafe ref struct VectorSetView
     /// <summary>How many vectors are compared with a query in about 100 microseconds.</summary>
     public int ComparisonsPerStep => IncrementalGraphSearch.ComparisonsPerStep(_root->Graph.Format);
 
-    /// <summary>About how many vectors a search compares for each element whose links it follows.</summary>
+    /// <summary>An estimate of how many vector comparisons a search makes for each element that it visits in the HNSW graph.</summary>
     public int ComparisonsPerVisit => _root->Graph.RoomIn(1) / 2;
 
     internal GraphRoot* Graph => &_root->Graph;
@@ -52,7 +52,7 @@ public readonly unsafe ref struct VectorSetView
     /// </summary>
     public long GetIdentity() => _root->Identity != 0 ? _root->Identity : _root->Identity = Interlocked.Increment(ref _lastIdentity);
 
-    /// <summary>Finds an element in O(log n).</summary>
+    /// <summary>Finds an element of the vector set by name, in O(log n).</summary>
     public bool TryFind(ReadOnlySpan<byte> name, out VectorElement element)
     {
         var cursor = Names.At(CountBefore(name, inclusive: false));
@@ -84,7 +84,7 @@ public readonly unsafe ref struct VectorSetView
         return new VectorMatches(graph, found) { HasUsedUpEffort = search.HasUsedUpEffort };
     }
 
-    /// <summary>Finds exactly the <paramref name="count"/> nearest elements by comparing all. The arguments are those of <see cref="Search"/>.</summary>
+    /// <summary>Finds the exact <paramref name="count"/> nearest elements by comparing the query with every vector. The other arguments mean the same as in <see cref="Search"/>.</summary>
     public VectorMatches Scan(ReadOnlySpan<float> query, int count, IAttributeFilter? filter = null)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);

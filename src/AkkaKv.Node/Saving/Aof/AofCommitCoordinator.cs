@@ -29,7 +29,7 @@ internal sealed class AofCommitCoordinator
     /// <param name="policy">The <c>appendfsync</c> setting.</param>
     /// <param name="hasTimestamps">The <c>aof-timestamp-enabled</c> setting.</param>
     /// <param name="commits">Holds the replies that wait for the append-only file.</param>
-    /// <param name="needsRewrite">Called repeatedly while the disk works again but the file may lack acknowledged writes.</param>
+    /// <param name="needsRewrite">Requests a rewrite of the append-only file. Called repeatedly after the disk has recovered from an error, as long as the file may lack acknowledged writes.</param>
     public AofCommitCoordinator(SavingContext context, FsyncPolicy policy, bool hasTimestamps, CommitGate commits, Action needsRewrite)
     {
         (_context, _host, _commits, _needsRewrite) = (context, context.Host, commits, needsRewrite);
@@ -45,7 +45,7 @@ internal sealed class AofCommitCoordinator
     /// <summary>The replication offset up to which the file is fsynced.</summary>
     public long FsyncedReplicationOffset => _fsyncedOffsets.Reached;
 
-    /// <summary>The replication offset that the file has reached, and its durability level according to <c>appendfsync</c>.</summary>
+    /// <summary>The replication offset up to which the append-only file has the writes, and how durable they are under the <c>appendfsync</c> setting.</summary>
     /// <remarks>
     /// After a failed fsync the system may drop the pages that it could not write. Until the file is rewritten, only memory is certain to have every write.
     /// </remarks>
@@ -78,10 +78,7 @@ internal sealed class AofCommitCoordinator
         }
     }
 
-    /// <summary>
-    /// Ends the open stream of commands and begins a new stream in the given append-only file. No reply waits for the new stream before
-    /// <see cref="CommitGate.Use"/>.
-    /// </summary>
+    /// <summary>Closes the current append-only file and starts appending commands to the given file. Replies do not wait for the new file to be written until <see cref="CommitGate.Use"/> is called.</summary>
     public void Open(IAofFile file)
     {
         Close();
@@ -102,10 +99,7 @@ internal sealed class AofCommitCoordinator
         Stream = null;
     }
 
-    /// <summary>
-    /// Ends the stream at a shutdown that does not wait for the disk. Replies that still wait for the file are never sent, because they would acknowledge
-    /// writes that may be lost.
-    /// </summary>
+    /// <summary>Closes the append-only file for a shutdown that does not wait for the disk. Replies still waiting for the file are never sent, because they would acknowledge writes that may be lost.</summary>
     public void Abandon()
     {
         _commits.ReleaseReady();
@@ -130,7 +124,7 @@ internal sealed class AofCommitCoordinator
 
     /// <summary>After each keyspace message, hands its commands to the append-only file's writer.</summary>
     /// <param name="replicationOffset">The replication offset after the keyspace message.</param>
-    /// <param name="isComplete">Whether the append-only files have all data from before the current stream began.</param>
+    /// <param name="isComplete">Whether the append-only files on disk also contain all data from before the currently open file was started.</param>
     public void EndTurn(long replicationOffset, bool isComplete)
     {
         if (Stream is not { } stream)
@@ -159,7 +153,7 @@ internal sealed class AofCommitCoordinator
 
         if (isComplete)
         {
-            // Call Await before reading the offset, so that any later progress of the writer is reported.
+            // Ask the AOF writer for progress reports (<c>Await</c>) before reading its fsynced offset, so that no later progress is missed.
             if (_host.AwaitsFsync)
             {
                 stream.Writer.Await();
@@ -174,7 +168,7 @@ internal sealed class AofCommitCoordinator
             stream.EndTurn();
         }
 
-        // The writer reports an error only once, and it may have failed since the current keyspace message began.
+        // Check for an AOF write error on behalf of the waiting replies. The writer reports an error only once, and may have failed while the keyspace was handling the current message.
         if (!_commits.IsEmpty && stream.Writer.Error is not null)
         {
             _commits.ReleaseReady();

@@ -14,10 +14,10 @@ internal enum NumericStatistic
     StandardDeviation,
 }
 
-/// <summary>The COUNT, SUM, AVG, MIN, MAX and STDDEV reducers. Each value is merged like a partial result of one row. Non-numeric values are skipped.</summary>
+/// <summary>The COUNT, SUM, AVG, MIN, MAX and STDDEV reducers of FT.AGGREGATE. A row's value is added by the same code that merges the shards' partial results. Non-numeric values are skipped.</summary>
 internal sealed class NumberReducer(NumericStatistic statistic, int column, AggregationBudget budget) : Reducer(column)
 {
-    // The state of each group. Level is the sum, the extreme or the mean; Squares is the sum of squared differences from the mean.
+    // The running totals for each result group. <c>Level</c> is the sum, minimum, maximum or mean, depending on the statistic. <c>Squares</c> is the sum of squared differences from the mean.
     private readonly ChunkList<(double Count, double Level, double Squares)> _states = new(budget);
 
     protected override bool TakesItems => statistic == NumericStatistic.StandardDeviation;
@@ -72,7 +72,7 @@ internal sealed class NumberReducer(NumericStatistic statistic, int column, Aggr
                 state.Level = double.MaxNumber(state.Level, level);
                 break;
             case NumericStatistic.StandardDeviation:
-                // Chan's formula, which does not lose the digits that a sum of squares would.
+                // Merge the variances with Chan's formula, which avoids the loss of precision of a plain sum of squares.
                 double difference = level - state.Level, share = count / (state.Count + count);
                 state.Squares += squares + (state.Count * share * difference * difference);
                 state.Level += difference * share;

@@ -50,7 +50,7 @@ internal unsafe struct TreeNode
         node->Count--;
     }
 
-    /// <summary>Moves the items from <paramref name="index"/> on to the end of <paramref name="target"/>.</summary>
+    /// <summary>Moves a tree node's items, starting at <paramref name="index"/>, to the end of the tree node <paramref name="target"/>.</summary>
     public static void MoveTail(TreeNode* source, int index, TreeNode* target)
     {
         int end = target->Count;

@@ -12,10 +12,7 @@ internal enum ConditionCost
     Vector,
 }
 
-/// <summary>
-/// An executable node of a query. It provides its candidates and tests a document against that document's record. Calls after <see cref="Test"/> refer to the
-/// same document, and are allowed only if it matched.
-/// </summary>
+/// <summary>An executable part of a search query. It lists candidate documents, and tests whether a document matches by reading the document's indexed data. Methods called after <see cref="Test"/> apply to the document just tested, and may be called only if it matched.</summary>
 internal abstract class Condition(MatchContext context, double weight)
 {
     /// <summary>
@@ -25,7 +22,7 @@ internal abstract class Condition(MatchContext context, double weight)
 
     public virtual ConditionCost Effort => ConditionCost.Lookup;
 
-    /// <summary>A few term names, one of which every matching document contains; null if there is no such list.</summary>
+    /// <summary>A short list of search terms such that every matching document contains at least one of them; null if the condition has no such list.</summary>
     public virtual IReadOnlyList<byte[]>? NeededTerms => null;
 
     protected MatchContext Context => context;
@@ -52,19 +49,17 @@ internal abstract class Condition(MatchContext context, double weight)
 
     public abstract bool Test();
 
-    /// <summary>
-    /// Finds the condition's <see cref="Candidates"/>. May give up if there are more than <paramref name="limit"/>, because a better source exists then.
-    /// </summary>
+    /// <summary>Finds the documents that may match this condition (<see cref="Candidates"/>). It may give up once there are more than <paramref name="limit"/>, because the caller then has a cheaper source of candidates.</summary>
     public virtual IEnumerable<WorkStep> Plan(long limit) => [];
 
     public virtual double Score() => 0;
 
-    /// <summary>Adds the positions of the words that have matched, in any order.</summary>
+    /// <summary>Adds to the list the positions in the document of the words that this condition matched, in any order.</summary>
     public virtual void AddPositions(List<int> positions)
     {
     }
 
-    /// <summary>The distance between the matched words, for scoring; see <see cref="Proximity.DistanceOf"/>.</summary>
+    /// <summary>How far apart the matched words are in the document, which affects its score; see <see cref="Proximity.DistanceOf"/>.</summary>
     public virtual int WordDistance() => 1;
 
     /// <summary>Records the tested document's vector distance for each VECTOR_RANGE clause that it has matched.</summary>

@@ -2,10 +2,7 @@ using AkkaKv.Search.Indexes;
 
 namespace AkkaKv.Search.Matching.Conditions;
 
-/// <summary>
-/// Finds the alternatives of a long disjunction that a document can match, by the document's terms. A query for thousands of ids would otherwise test each of
-/// its candidates against all of them.
-/// </summary>
+/// <summary>An index from terms to the branches of a long OR query, used to find the few branches that a document could match. Without it, a query for thousands of ids would test every candidate document against every branch.</summary>
 internal sealed class OrBranchTermIndex
 {
     /// <summary>The minimum number of OR alternatives worth indexing; fewer are tested one by one.</summary>
@@ -13,8 +10,7 @@ internal sealed class OrBranchTermIndex
 
     private const int UnitsPerTerm = 3;
 
-    // Maps each term name to a linked list of the OR alternatives that require the term. The value is the position, counted from 1, of the list's most recently
-    // added element.
+    // Maps each term to a linked list of the OR branches that require it. The value is the 1-based index of the list's newest element.
     private readonly Dictionary<byte[], int>.AlternateLookup<ReadOnlySpan<byte>> _chains;
     private readonly List<(int Alternative, int Previous)> _links = [];
     private readonly List<int> _withoutTerms = [];

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>One of the two servers of a session, with a connection from which the test itself prepares and inspects it.</summary>
+/// <summary>One of the two servers whose replies a differential test compares, with an extra connection that the test uses to prepare and inspect that server.</summary>
 internal sealed class SessionSide(ISessionServer server, SessionOptions options) : IDisposable
 {
     private const int DatabasesUsed = 4;
@@ -26,7 +26,7 @@ internal sealed class SessionSide(ISessionServer server, SessionOptions options)
 
     public SessionConnection Observer { get; } = new(server);
 
-    /// <summary>Undoes what earlier sessions did. Returns the reply that tells of a failure, if any.</summary>
+    /// <summary>Resets the settings, users, data, scripts and functions that earlier test sessions left on the server. Returns a description of the first failure, or null.</summary>
     public string? Clear()
     {
         Ask([.. (options.Password is { } password ? [password] : LoginScenarios.DefaultPasswords).Select(known => $"AUTH {known}")]);
@@ -39,7 +39,7 @@ internal sealed class SessionSide(ISessionServer server, SessionOptions options)
         return replies.Count < orders.Length ? "no reply" : replies.Find(reply => reply.Value.IsError)?.ToString();
     }
 
-    /// <summary>Returns when a single server has executed what was sent to it before, and has sent all that follows from it.</summary>
+    /// <summary>Waits until a standalone server has executed all requests sent so far, and has sent all the replies and messages that they cause.</summary>
     public void CatchUp()
     {
         // Ping twice: the first reply may be sent in the same round of the server's event loop as other clients' replies, and before them.

@@ -16,7 +16,7 @@ internal sealed class BloomAndCuckooFuzzTarget : IFuzzTarget
 {
     public const string TargetName = "filter";
 
-    // The size limit of a filter, which in a real server is enforced by maxmemory.
+    // The size limit in bytes of a fuzzed Bloom or cuckoo filter. In a real server, maxmemory limits the size.
     private const long BytesMax = 64 * 1024;
     private const int Items = 40;
     private const int PayloadLengthMin = 10;
@@ -141,9 +141,7 @@ internal sealed class BloomAndCuckooFuzzTarget : IFuzzTarget
         }
     }
 
-    /// <summary>
-    /// Creates a filter with the fuzz input as its header, and writes the input's first byte as the filter's last byte. False if the header is refused.
-    /// </summary>
+    /// <summary>Creates a Bloom or cuckoo filter with the fuzz input as its header, then overwrites the filter's last byte. Returns false if the header is rejected.</summary>
     private bool TryCreate(byte[] input)
     {
         if (BloomAccess.Measure(input) is > 0 and <= BytesMax and var bits)

@@ -22,10 +22,10 @@ internal sealed class NetworkLinkFaults(SocketOwners owners)
     /// <summary>The process that opened the connection from this port; see <see cref="SocketOwners.Find"/>.</summary>
     public string Owner(int port, long sinceTimestamp) => owners.Find(port, sinceTimestamp);
 
-    /// <summary>The state of the link in this direction.</summary>
+    /// <summary>The simulated network fault, if any, that affects the bytes sent from one process to another.</summary>
     public LinkState this[string from, string to] => _states.GetValueOrDefault((from, to));
 
-    /// <summary>Makes the link hold or delay what is sent in this direction.</summary>
+    /// <summary>Injects a network fault that blocks or delays the bytes that one process sends to another, in that direction only.</summary>
     public void InjectFault(string from, string to, LinkState state) => _states[(from, to)] = state;
 
     /// <summary>Heals all links, and delivers the held bytes.</summary>

@@ -9,7 +9,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Proof.Soak.Workloads;
 
-/// <summary>A route that always leads to the same port: the router, or one data node.</summary>
+/// <summary>Directs a test client to one fixed port: that of the router or of a data node.</summary>
 internal sealed class FixedPortServerLocator(string name, int port) : IServerLocator
 {
     /// <inheritdoc/>

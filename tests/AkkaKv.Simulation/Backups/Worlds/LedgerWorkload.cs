@@ -16,7 +16,7 @@ internal sealed class LedgerWorkload(ClusterSimulation source, SimulationRandom 
 
     public bool IsPaused { get; set; }
 
-    /// <summary>The numbers in all lists of a cluster at rest.</summary>
+    /// <summary>Reads the numbers that the clients have appended to all lists. The cluster must be idle.</summary>
     public static List<int> Read(ClusterSimulation cluster)
     {
         var router = cluster.Hosts.First(host => host.HasRouter);
@@ -38,7 +38,7 @@ internal sealed class LedgerWorkload(ClusterSimulation source, SimulationRandom 
     /// <param name="numbers">The numbers found in the restored lists.</param>
     /// <param name="completeUntilMs">The restored data must have the writes that were acknowledged before this simulation time.</param>
     /// <param name="emptyFromMs">The restored data must lack the writes that were sent after this simulation time.</param>
-    /// <param name="isOrdered">Whether the state is promised to be one consistent moment across all shards.</param>
+    /// <param name="isOrdered">Whether the restored data must reflect one consistent instant across all shards.</param>
     public void Check(string what, List<int> numbers, long completeUntilMs, long emptyFromMs, bool isOrdered)
     {
         var (present, kept) = (new HashSet<int>(), Read(source).ToHashSet());
@@ -70,10 +70,7 @@ internal sealed class LedgerWorkload(ClusterSimulation source, SimulationRandom 
 
     private static string[] Select(int list) => ["SELECT", list % 3 == 0 ? "1" : "0"];
 
-    /// <summary>
-    /// Appends the next number, mostly right after the previous reply. Only such quick writes can fall between the moments at which a backup checkpoints two
-    /// shards.
-    /// </summary>
+    /// <summary>Appends the next unique number to a list, usually immediately after the previous reply. Only writes in such quick succession can land between a backup's checkpoints of two shards.</summary>
     private void Append(ClientLink link) => source.Queue.AfterMs(!IsPaused && random.Chance(0.8) ? 0 : random.Between(1, 400), () =>
     {
         if (IsPaused)

@@ -15,7 +15,7 @@ internal sealed class ExpiringSession(WorkloadContext context, bool isField, lon
 
     public IEnumerable<Request> FinalReads => [Read];
 
-    /// <summary>Whether a write may still be executed at any time, and set a new deadline then.</summary>
+    /// <summary>Whether a write to the key had an unknown outcome. Such a write may still execute at any later time and set a new expiry.</summary>
     public bool HasUnknownWrite { get; private set; }
 
     public Request Create =>
@@ -61,7 +61,7 @@ internal sealed class ExpiringSession(WorkloadContext context, bool isField, lon
 
     public void CheckFinal(RequestResult answer) => Check(answer);
 
-    /// <summary>The final check begins after the last deadline.</summary>
+    /// <summary>The final scan starts after the key's latest possible expiry time, so checking against the current time is enough.</summary>
     public bool AllowsScan(string key, bool isListed) => IsPossible(isListed, context.Queue.NowMs);
 
     private bool IsPossible(bool exists, long sentMs) => exists

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.Simulation.Workloads.Search;
 
-/// <summary>One write to an indexed key. All fields of the document follow from its number.</summary>
+/// <summary>The version of an indexed document that one write creates. All its fields are derived from the write's unique number.</summary>
 /// <param name="number">A number unique to this write.</param>
 /// <param name="sent">When the write was sent.</param>
 internal sealed class DocumentVersion(long number, OrderedTimestamp sent)

@@ -72,7 +72,7 @@ internal sealed class ModelledSortedSet : IDisposable
         RemoveIfEmpty(editor.View.Count);
     }
 
-    /// <summary>Compares the result of every kind of query with the model.</summary>
+    /// <summary>Runs every kind of query on the stored sorted set, and compares the results with the dictionary that serves as its model.</summary>
     public void Check(Random random, byte[] missing)
     {
         var entry = Database.Find(Key);
@@ -122,7 +122,7 @@ internal sealed class ModelledSortedSet : IDisposable
             while (!snapshot.Continue(
                 1, ref seen, (ref List<(double, string)> list, int _, Entry entry) => list.AddRange(Elements(Database.ReadSortedSet(entry).GetEnumerator()))))
             {
-                // Walks the snapshot to its end.
+                // The loop's condition reads the snapshot piece by piece until it is finished.
             }
 
             Assert.Equal(before, seen);
@@ -137,7 +137,7 @@ internal sealed class ModelledSortedSet : IDisposable
         Assert.True(Store[1].Remove("renamed"u8));
         while (Store.ReclaimSome(100))
         {
-            // Each call frees a little of the removed sorted set.
+            // Each call of <c>ReclaimSome</c> frees part of the removed sorted set's memory.
         }
 
         Assert.Equal(0, Store[1].UsedMemory);
@@ -148,7 +148,7 @@ internal sealed class ModelledSortedSet : IDisposable
         Database.Remove(Key);
         while (Store.ReclaimSome(1000))
         {
-            // Each call frees a little of the removed sorted set.
+            // Each call of <c>ReclaimSome</c> frees part of the removed sorted set's memory.
         }
 
         Assert.Equal(0, Store.UsedMemory);

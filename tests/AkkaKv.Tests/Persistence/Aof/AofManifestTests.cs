@@ -3,7 +3,7 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
-/// <summary>The manifest: Redis's text, its rules, and the steps that a rewrite takes.</summary>
+/// <summary>Tests the manifest of the append-only file: Redis's text format, its validity rules, and how it changes during a rewrite.</summary>
 public sealed class AofManifestTests
 {
     private static readonly AofFileNames Names = new("appendonly.aof");

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 
-/// <summary>The code points that a character, an escape or a class of a pattern stands for.</summary>
+/// <summary>The set of Unicode code points that a literal character, an escape or a character class in a regular expression matches.</summary>
 internal sealed class CharacterSet
 {
     // The two-letter names of the Unicode general categories, in the order of UnicodeCategory.
@@ -30,7 +30,7 @@ internal sealed class CharacterSet
         }
     }
 
-    /// <summary>The cost in steps of testing a non-ASCII character.</summary>
+    /// <summary>The cost of testing a non-ASCII character against this character set, in the units of a JSON path's work limit.</summary>
     public int Steps { get; }
 
     public static bool IsWord(Rune rune) => Rune.GetUnicodeCategory(rune)
@@ -41,7 +41,7 @@ internal sealed class CharacterSet
         ? rune => IsInRanges(ranges, rune.Value)
         : null;
 
-    /// <summary>A general category of Unicode such as <c>Lu</c>, or all that begin with one letter; null if there is none of that name.</summary>
+    /// <summary>Returns a test for a Unicode general category such as <c>Lu</c>, or for all categories that start with a letter such as <c>L</c>; null if the name is unknown.</summary>
     public static Predicate<Rune>? OfCategory(string name)
     {
         int categories = 0;
