@@ -65,7 +65,7 @@ public sealed class Database
     /// <summary>Bytes of native memory in use by this database.</summary>
     public long UsedMemory => Contents.UsedBytes;
 
-    /// <summary>Bytes of the hash table's bucket arrays. Overflow buckets, about an eighth more, count as data.</summary>
+    /// <summary>The size in bytes of the bucket arrays of the database's hash table. It excludes overflow buckets, which add about an eighth and are counted as data memory.</summary>
     public long TableMemory => Contents.Table.ArrayBytes;
 
     /// <summary>Bytes of the index of expiries.</summary>

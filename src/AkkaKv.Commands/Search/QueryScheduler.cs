@@ -129,7 +129,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
     public void HangUp(BlockedByQuery blocked) =>
         blocked.Query.DeadlineNanoseconds = Math.Min(blocked.Query.DeadlineNanoseconds, engine.Server.TimestampNanoseconds + HungUpNanoseconds);
 
-    /// <summary>Removes the query of a session that is no longer waiting, with or without a reply.</summary>
+    /// <summary>Removes a search query from the scheduler when its client is no longer blocked on it, whether or not the query was answered.</summary>
     public void Forget(BlockedByQuery blocked)
     {
         blocked.Query.Reset();

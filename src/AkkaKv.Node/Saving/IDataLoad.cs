@@ -5,7 +5,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>Data that are loaded from files when a node starts, into a store of their own.</summary>
+/// <summary>Loads a node's data files at startup into a separate key store, and holds the result.</summary>
 internal interface IDataLoad : IDisposable
 {
     /// <summary>The store with the keys loaded so far.</summary>

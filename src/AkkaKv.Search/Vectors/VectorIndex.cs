@@ -182,7 +182,7 @@ internal sealed unsafe class VectorIndex
 
     public bool SuitsGraph(KnnSearchOptions request) => !request.IsExact && SuitsGraph(EfOf(request));
 
-    /// <summary>Whether a search should use the graph. A small graph, or one that lacks most vectors, saves too little to give up exact results.</summary>
+    /// <summary>Whether a vector search should use the HNSW graph instead of comparing with every vector. If the graph is small or lacks most vectors, it saves too little time to justify approximate results.</summary>
     public bool SuitsGraph(int ef)
     {
         const int nodesMin = 1000;

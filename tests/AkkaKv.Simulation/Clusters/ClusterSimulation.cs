@@ -62,7 +62,7 @@ internal sealed class ClusterSimulation : IDisposable
     /// <summary>Raised when an injected fault has corrupted a file that a node will load at its next start.</summary>
     public event Action<Host>? Damaged;
 
-    /// <summary>A stopped node's disk has gone back to an older copy, and the node cannot know that.</summary>
+    /// <summary>Raised when a stopped node's disk has been replaced with an older copy, which the node cannot detect.</summary>
     public event Action<Host>? RolledBack;
 
     /// <summary>Raised just before a simulated process starts.</summary>

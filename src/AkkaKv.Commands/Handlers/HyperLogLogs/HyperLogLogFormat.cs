@@ -50,7 +50,7 @@ internal static class HyperLogLogFormat
     /// <summary>Marks the registers as densely encoded.</summary>
     public static void MarkDense(Span<byte> value) => value[EncodingOffset] = Dense;
 
-    /// <summary>Reads the cached estimate. Returns false if a register has changed since it was computed.</summary>
+    /// <summary>Reads the HyperLogLog's cached cardinality estimate. Returns false if a register has changed since the estimate was computed.</summary>
     public static bool TryReadEstimate(ReadOnlySpan<byte> value, out long estimate)
     {
         estimate = BinaryPrimitives.ReadInt64LittleEndian(value[EstimateOffset..]);

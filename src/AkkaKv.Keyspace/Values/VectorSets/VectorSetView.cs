@@ -25,7 +25,7 @@ public readonly unsafe ref struct VectorSetView
     /// <summary>The number of elements in the vector set.</summary>
     public int Count => _root->Graph.Count;
 
-    /// <summary>How many elements have attributes.</summary>
+    /// <summary>How many elements of the vector set have attributes.</summary>
     public int AttributeCount => _root->AttributeCount;
 
     /// <summary>The highest layer of the vector set's graph, in which searches start.</summary>
@@ -67,7 +67,7 @@ public readonly unsafe ref struct VectorSetView
     /// <summary>The element at a rank in name order, in O(log n).</summary>
     public VectorElement ElementAt(int rank) => (uint)rank < (uint)Count ? ElementOf(Names.At(rank)) : throw new ArgumentOutOfRangeException(nameof(rank));
 
-    /// <summary>Searches the graph for approximately the <paramref name="ef"/> nearest elements.</summary>
+    /// <summary>Finds the <paramref name="ef"/> elements nearest to the query with an approximate search of the HNSW graph.</summary>
     /// <param name="query">A vector of <see cref="VectorSetParameters.Dimensions"/> components: the caller applies the <see cref="VectorProjection"/>.</param>
     /// <param name="ef">The number of nearest elements to find, at least 1. A higher number takes longer and improves recall.</param>
     /// <param name="filter">Which elements may be returned; null: all.</param>

@@ -47,7 +47,7 @@ internal sealed class SessionSide(ISessionServer server, SessionOptions options)
         Ask("PING");
     }
 
-    /// <summary>The server state that shows that it has noticed a closed connection or a blocked client, neither of which has a reply.</summary>
+    /// <summary>Summarises the server's clients, subscriptions and keys. The test uses this to tell when the server has noticed a closed connection or a blocked client, since neither produces a reply.</summary>
     public string ObservedState()
     {
         List<RespFrame> replies = Ask(
