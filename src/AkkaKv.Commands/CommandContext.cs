@@ -25,7 +25,7 @@ public sealed class CommandContext
         Engine = engine;
         ChangedFields = new ChangedFields(this);
 
-        // The session is a placeholder until the first command, so that handlers need no null check.
+        // Use a placeholder session until the first command, so that command handlers never need to check it for null.
         Session = new ClientSession(0, new NullSessionHost(), "", "", 0);
         Row = engine.PingRow;
         Database = engine.Store[0];
@@ -61,7 +61,7 @@ public sealed class CommandContext
     /// <summary>How many changes the running command has made. A command without changes is not propagated.</summary>
     public long Changes { get; internal set; }
 
-    /// <summary>For a command on a hash: the fields that it changes.</summary>
+    /// <summary>The hash fields that the running command changes, if it operates on a hash.</summary>
     internal ChangedFields ChangedFields { get; }
 
     /// <summary>
@@ -217,10 +217,7 @@ public sealed class CommandContext
         }
     }
 
-    /// <summary>
-    /// Publishes the events of a key whose value was replaced as a whole. <paramref name="before"/> is the old <see cref="TypeAt"/>; without one nothing is
-    /// published.
-    /// </summary>
+    /// <summary>Publishes the keyspace events for a key whose whole value was overwritten. <paramref name="before"/> is the key's earlier type from <see cref="TypeAt"/>; if it is null, nothing is published.</summary>
     internal void NotifyOverwrite(Database database, ReadOnlySpan<byte> key, DataType? before)
     {
         if (before is { } type)
@@ -281,7 +278,7 @@ public sealed class CommandContext
         PropagateArgument(argument);
     }
 
-    /// <summary>Propagates a command of a key and a number (PEXPIREAT) instead of the running one.</summary>
+    /// <summary>Propagates <c>command key number</c>, such as a PEXPIREAT, instead of the running command.</summary>
     public void PropagateInstead(ReadOnlySpan<byte> command, ReadOnlySpan<byte> key, long argument)
     {
         PropagateInstead(3);
@@ -326,10 +323,7 @@ public sealed class CommandContext
     public void WrongSubcommand() =>
         Reply.Error($"ERR unknown subcommand or wrong number of arguments for '{ErrorText.Shown(Args[1])}'. Try {ErrorText.Container(Args)} HELP.");
 
-    /// <summary>
-    /// Updates the access clock of a written <paramref name="entry"/>. Under LFU it does nothing: a new entry has its counter already, and the lookup has
-    /// counted the use of an existing one.
-    /// </summary>
+    /// <summary>Updates the LRU time of a written <paramref name="entry"/>. Does nothing under an LFU policy: a new entry already has its initial counter, and the lookup has already counted the access to an existing entry.</summary>
     public void Touch(Entry entry)
     {
         if (!Session.IsNoTouch && !Settings.MaxMemoryPolicy.CountsUses)
@@ -361,7 +355,7 @@ public sealed class CommandContext
     internal bool MayExpire(ReadOnlySpan<byte> key) =>
         Engine.ExpiresKeys(NowMs) && (Row.Has(CommandFlags.Write) && !ReadsCopy() ? Engine.Owns(key) : Engine.Expiry.Decides(key));
 
-    /// <summary>In import-mode a read must remove nothing: the source may already have extended the key's expiry.</summary>
+    /// <summary>Whether the command only reads while the server is in import-mode. Such a command must not remove an expired key, because the server being imported from may already have extended its expiry.</summary>
     private bool ReadsCopy() => Settings.ImportMode && ReadOnlyCommandForms.OnlyReads(Row, Args);
 
     private bool IsOrMissing(Entry entry, DataType type)
@@ -409,14 +403,14 @@ public sealed class CommandContext
 
         if (MayExpire(key) || (Engine.Replication.IsReplica && Row.Has(CommandFlags.Write)))
         {
-            // On a writable replica too, a write must not build on an expired value.
+            // Remove the expired key. A writable replica does so too, so that a write does not modify an expired value.
             Engine.Expiry.Remove(database, key);
         }
 
         return default;
     }
 
-    /// <summary>On a master, removes some expired fields and returns the hash. <see cref="HashLookup.ReadHash"/> hides the remaining ones.</summary>
+    /// <summary>On a master, removes some of a hash's expired fields and returns the hash. <see cref="HashLookup.ReadHash"/> hides any expired fields that remain.</summary>
     private Entry WithoutExpiredFields(Database database, Entry entry)
     {
         if (!MayDropFields || IgnoresExpiry || NowMs <= database.NextFieldExpiryMs || !MayExpire(entry.Key))

@@ -35,7 +35,7 @@ internal sealed class NodeMeter : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _meter.Dispose();
 
-    /// <summary>Reads one INFO field; no measurement if the node does not answer.</summary>
+    /// <summary>Reads one INFO field as a metric measurement. Returns an empty array if the node does not answer.</summary>
     private Measurement<long>[] Read(string field) => ReadInfo() is { } info ? [new Measurement<long>((long)info.Number(field), _tags)] : [];
 
     /// <summary>Blocks for the node's INFO. Metric collectors have a thread of their own, and need the value synchronously.</summary>

@@ -28,7 +28,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// </summary>
     private const int BytesPerReceive = 16 * 1024;
 
-    /// <summary>The largest initial buffer for a connection that has needed more than the standard size before.</summary>
+    /// <summary>A connection that once needed a larger receive buffer starts with a larger one next time, up to this many bytes.</summary>
     private const int RoomWantedMax = 256 * 1024;
 
     /// <summary>
@@ -128,23 +128,21 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>New input has arrived. Returns true to receive more at once, false if <see cref="ContinueReceiving"/> will be called later.</summary>
     protected abstract bool OnInput();
 
-    /// <summary>The memory given to <c>ReceiveElsewhere</c> is full. The result means the same as that of <see cref="OnInput"/>.</summary>
+    /// <summary>Called when input has filled the memory that was passed to <c>ReceiveElsewhere</c>. Returns whether to keep receiving, like <see cref="OnInput"/>.</summary>
     protected virtual bool OnReceivedElsewhere() => true;
 
     /// <summary>Called when all of the peer's input has been received. The peer may still be reading.</summary>
     protected virtual void OnEndOfInput() => Close();
 
-    /// <summary>The connection is closed, by either side; called once.</summary>
+    /// <summary>Called once when the connection has been closed, by either side.</summary>
     protected abstract void OnClosed();
 
-    /// <summary>
-    /// Called when the peer ends its stream while the connection is not receiving; see <see cref="HasPeerEnded"/>. Called at most once, on the socket's thread.
-    /// </summary>
+    /// <summary>Called when the peer closes its side of the connection while receiving is paused; see <see cref="HasPeerEnded"/>. Called at most once, on the socket's thread.</summary>
     protected virtual void OnPeerEnded()
     {
     }
 
-    /// <summary>Everything queued has been sent. Called on the sending thread, outside any lock.</summary>
+    /// <summary>Called when all queued output has been sent. Runs on the sending thread, outside any lock.</summary>
     protected virtual void OnDrained()
     {
     }
@@ -232,9 +230,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         return true;
     }
 
-    /// <summary>
-    /// The output queued by an <see cref="Enqueue"/> call that returned true. That caller may still modify the output until it calls <see cref="SendLoop"/>.
-    /// </summary>
+    /// <summary>The output buffer that is about to be sent after <see cref="Enqueue"/> has returned true. The caller of that method may still modify it until it calls <see cref="SendLoop"/>.</summary>
     protected OutputBuffer Enqueued => _sending;
 
     /// <summary>Switches the traffic counters to which this connection's buffer memory is reported.</summary>
@@ -260,10 +256,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         Close();
     }
 
-    /// <summary>
-    /// Holds further output back, so that it arrives together with the close that follows. Clients check for a close before their next request, which would
-    /// otherwise be lost.
-    /// </summary>
+    /// <summary>Delays further output until the connection closes, so that the client receives the output and the close together. A client that checks for a close then sees it before sending another request, which would be lost.</summary>
     protected void HoldForEnd() => _socket.HoldOutputUntilClosed();
 
     /// <summary>Whether input has arrived that <see cref="OnInput"/> has not consumed. Call it only while no receive is running.</summary>
@@ -299,10 +292,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         OnClosed();
     }
 
-    /// <summary>
-    /// Called from <see cref="OnInput"/>: moves the unread bytes from <paramref name="from"/> on into external memory, and receives into that until it is full.
-    /// The memory is pinned while it is written; if that fails, the connection ends.
-    /// </summary>
+    /// <summary>Redirects input into <paramref name="memory"/> until it is full, starting with the bytes already in the receive buffer from index <paramref name="from"/> on. Call it from <see cref="OnInput"/>. The memory is pinned while it is written; if pinning fails, the connection ends.</summary>
     protected void ReceiveElsewhere(Memory<byte> memory, int from)
     {
         _elsewhereBytes = InputEnd - from;
@@ -315,9 +305,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         _elsewhere = memory[_elsewhereBytes..];
     }
 
-    /// <summary>
-    /// Stops counting the bytes received into the subclass's own memory as this connection's buffer memory. Call it only while no receive is running.
-    /// </summary>
+    /// <summary>Stops counting, in this connection's buffer memory, the bytes that were received directly into memory supplied by the subclass. Call it only while no receive is running.</summary>
     protected void ForgetElsewhere()
     {
         _elsewhereBytes = 0;
@@ -345,7 +333,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         HoldInput(unread);
     }
 
-    /// <summary>Reports how many input bytes wait for the rest of their request, or for execution.</summary>
+    /// <summary>Updates the connection's memory statistics with the number of input bytes that belong to incomplete or unexecuted requests.</summary>
     private void HoldInput(int bytes)
     {
         bytes += _elsewhereBytes;
@@ -478,7 +466,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         }
     }
 
-    /// <summary>Room for at least one more byte: moves unread input to the front, and doubles the buffer when it is full.</summary>
+    /// <summary>Makes room in the receive buffer for at least one more byte, by moving unread input to the front or by doubling the buffer.</summary>
     private void MakeRoom()
     {
         var unread = InputEnd - InputStart;
@@ -515,7 +503,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         InputEnd = unread;
     }
 
-    /// <summary>Sends until the queue is empty or the socket is full. Only for the thread that has the right to send; see <see cref="Enqueue"/>.</summary>
+    /// <summary>Sends until the send queue is empty or the socket's buffer is full. Only one thread may send at a time; see <see cref="Enqueue"/> for which.</summary>
     protected void SendLoop()
     {
         int sent;
@@ -535,7 +523,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         while (FinishSend(sent));
     }
 
-    /// <summary>Records a finished send; true if the caller must send more.</summary>
+    /// <summary>Handles the completion of a socket send. Returns true if output remains, which the caller must send next.</summary>
     private bool FinishSend(int sent)
     {
         if (sent == SocketIo.Failed)

@@ -23,7 +23,7 @@ internal static class ProcessMemory
                 return Environment.WorkingSet;
             }
 
-            // The first field is the total number of pages, the second the resident ones.
+            // In /proc/self/statm, the first field is the total number of pages and the second is the number of resident pages.
             Span<byte> text = stackalloc byte[128];
             text = text[..RandomAccess.Read(Pages, text, fileOffset: 0)];
             text = text[(text.IndexOf((byte)' ') + 1)..];

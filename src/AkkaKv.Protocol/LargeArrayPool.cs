@@ -41,7 +41,7 @@ public static class LargeArrayPool
         }
     }
 
-    /// <summary>Takes an array of exactly this length, to refill an empty pool of smaller arrays.</summary>
+    /// <summary>Takes an array of exactly this length. Pools of smaller arrays call this when they are empty.</summary>
     internal static byte[] TakeExactly(int length)
     {
         lock (Gate)
@@ -134,7 +134,7 @@ public static class LargeArrayPool
     {
         public readonly Stack<byte[]> Arrays = new();
 
-        /// <summary>The lowest number of pooled arrays of this length since the last cleanup; 0 for a new bucket.</summary>
+        /// <summary>The fewest arrays that this bucket of the pool has held since the last cleanup, which is how many stayed unused; 0 for a new bucket.</summary>
         public int Least;
     }
 }

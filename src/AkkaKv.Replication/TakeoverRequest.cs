@@ -3,7 +3,7 @@ namespace AkkaKv.Replication;
 /// <summary>Whether a node asks the node that it begins to follow to take over as the master.</summary>
 public enum TakeoverRequest
 {
-    /// <summary>No takeover: the other node is already the master.</summary>
+    /// <summary>The followed node is not asked to take over, because it is already the master.</summary>
     None,
 
     /// <summary>The target replica takes over as master only if it has the whole replication stream.</summary>

@@ -32,7 +32,7 @@ internal static class ThreadPoolWarmUp
             return;
         }
 
-        // Each work item waits for all others, so each needs its own thread.
+        // Each work item blocks until all the others have started, which forces the thread pool to start a thread for each.
         var together = new CountdownEvent(count);
         for (int i = 0; i < count; i++)
         {
@@ -47,7 +47,7 @@ internal static class ThreadPoolWarmUp
                 return;
             }
 
-            // Only lowering the maximum makes the pool reduce its number of active threads.
+            // Briefly lower the thread pool's maximum, which is the only way to make it reduce its number of active threads again.
             ThreadPool.SetMinThreads(min, minOfPorts);
             ThreadPool.SetMaxThreads(min, maxOfPorts);
             ThreadPool.SetMaxThreads(max, maxOfPorts);

@@ -9,9 +9,7 @@ namespace AkkaKv.Slots;
 /// <param name="leaseMaxMs">The maximum duration of a lease.</param>
 public sealed class SlotServingPolicy(string shardName, long leaseMaxMs)
 {
-    /// <summary>
-    /// Pairs of a slot map version and a deadline. Slots assigned after such a version may still be served by their previous owner until the deadline.
-    /// </summary>
+    /// <summary>Each entry says that hash slots assigned after slot map version <c>Version</c> may still be served by their previous owner until the time <c>Until</c>.</summary>
     private readonly Queue<(long Version, long Until)> _known = new();
     private int _index = -1;
 
@@ -26,8 +24,7 @@ public sealed class SlotServingPolicy(string shardName, long leaseMaxMs)
             return;
         }
 
-        // Slots assigned in map version 1 had no previous owner. A restarted node does not know which slots it had, so it delays serving all slots that were
-        // assigned later.
+        // Newly assigned hash slots are served only after their previous owner's lease has expired. Slots assigned in slot map version 1 had no previous owner. A restarted node does not know which slots it had, so it waits for all slots assigned after version 1.
         if (map.Version > 1)
         {
             _known.Enqueue((Math.Max(1, Map?.Version ?? 0), now + leaseMaxMs));
@@ -47,12 +44,10 @@ public sealed class SlotServingPolicy(string shardName, long leaseMaxMs)
     /// </summary>
     public bool IsMovedByAnother(int slot) => Map is { Moves.Count: > 0 } map && Owns(slot) && map.MoveOf(slot) is { } move && move.Id != OwnMove;
 
-    /// <summary>A quick check: if false, <see cref="IsAwaited"/> is false for every slot at any time.</summary>
+    /// <summary>Whether any newly assigned hash slot may still be waiting for its previous owner's lease to expire. If false, callers can skip <see cref="IsAwaited"/>.</summary>
     public bool MayAwaitAny => _known.Count > 0;
 
-    /// <summary>
-    /// Whether the shard owns the slot but may not serve it yet. A slot that was handed over needs no wait, because no other master serves it.
-    /// </summary>
+    /// <summary>Whether the shard owns the hash slot but must wait for the previous owner's lease to expire before serving it. No wait is needed if the previous owner handed the slot over, because it has then stopped serving it.</summary>
     public bool IsAwaited(int slot, long now)
     {
         while (_known.TryPeek(out var oldest) && now >= oldest.Until)

@@ -91,7 +91,7 @@ internal static class QuickEngineBenchmark
 
     private static bool Measure(string name, Action millionOperations)
     {
-        // The first round compiles the code and reaches the steady state (first expiries, first blocks of a size).
+        // Run one unmeasured round, so that the code is JIT-compiled and one-off costs are paid, such as the first expiry or the first allocation of each size.
         millionOperations();
         var nanoseconds = new double[Rounds];
         var bytes = long.MaxValue;

@@ -74,7 +74,7 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <summary>Whether this node opened the connection.</summary>
     public bool IsOutbound { get; init; }
 
-    /// <summary>Whether the other node has offered to take <see cref="HeartbeatFrames"/>.</summary>
+    /// <summary>Whether the other node has announced that it accepts <see cref="HeartbeatFrames"/>.</summary>
     public bool TakesHeartbeats => _takesHeartbeats;
 
     /// <inheritdoc/>
@@ -85,8 +85,7 @@ internal sealed class NodeAssociation : AssociationHandle
             return WriteForRemoting(payload.Span);
         }
 
-        // Drop an oversized frame: Akka checks the size before it adds its last envelope. Returning false would mean "try again", and block the link
-        // permanently.
+        // Drop an oversized frame. One can get here because Akka checks a message's size before it adds the outermost envelope. Returning false would make Akka retry forever and block the connection.
         _dropped(payload.Length);
         return true;
     }
@@ -168,9 +167,7 @@ internal sealed class NodeAssociation : AssociationHandle
         _stream.Dispose();
     }
 
-    /// <summary>
-    /// When two nodes have connected to each other simultaneously, each writes one bare acknowledgement on the connection that it otherwise only reads.
-    /// </summary>
+    /// <summary>Whether an Akka.Remote frame carries a message, and not just an acknowledgement. When two nodes have connected to each other simultaneously, each sends one such bare acknowledgement on the connection that it otherwise only reads.</summary>
     private static bool HasMessage(ReadOnlySpan<byte> frame) =>
         frame is [PayloadTag, ..] && !(frame is [_, _, AcknowledgementTag, var length, .. var rest] && rest.Length == length);
 
@@ -183,7 +180,7 @@ internal sealed class NodeAssociation : AssociationHandle
             return Volatile.Read(ref _isClosing);
         }
 
-        // The offer to accept heartbeat frames is sent after Akka.Remote's greeting, which must be the first frame.
+        // Tell the other node, once, that this node accepts heartbeat frames. This must come after Akka.Remote's handshake message, which has to be the first frame.
         if (_link is not null && !Interlocked.Exchange(ref _hasOffered, true))
         {
             Append(HeartbeatFrames.Offer);
@@ -231,7 +228,7 @@ internal sealed class NodeAssociation : AssociationHandle
         }
     }
 
-    /// <summary>Acknowledges received data if that is due, also for a partial frame, because a long frame may take long to arrive.</summary>
+    /// <summary>Sends the other node an acknowledgement of received data, if one is due. Part of a frame is acknowledged too, because a large frame may take a long time to arrive.</summary>
     private void Acknowledge(ReadOnlySpan<byte> unread)
     {
         var isReceipt = unread.Length == LengthPrefixedFrames.HeaderLength + LinkLiveness.Receipt.Length && unread.EndsWith(LinkLiveness.Receipt);
@@ -258,12 +255,12 @@ internal sealed class NodeAssociation : AssociationHandle
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
-            // The receive loop reports the closed connection.
+            // No need to report the error: the receive loop will notice and report the closed connection.
             await _stream.DisposeAsync().ConfigureAwait(false);
         }
     }
 
-    /// <summary>Takes the connection's unsent bytes. An empty result ends the send loop.</summary>
+    /// <summary>Removes and returns the connection's buffered output for sending. An empty result ends the send loop.</summary>
     private ReadOnlyMemory<byte> TakeUnsent()
     {
         lock (_gate)
@@ -314,14 +311,14 @@ internal sealed class NodeAssociation : AssociationHandle
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException or InvalidDataException)
         {
-            // The disconnect is reported below.
+            // Ignore the error: the code below closes the connection and reports the disconnect.
         }
         var isLost = !Volatile.Read(ref _isClosing);
         Abort();
         _link?.OnClosed(this);
         _ended.TrySetResult();
 
-        // Akka.Remote takes milliseconds to stop its actors, in every process at once. If a master has died, its failover needs the processors first.
+        // After losing the connection, wait briefly before telling Akka.Remote. Stopping its actors costs milliseconds of CPU in every process at once, and if a master has died, the failover needs that CPU first.
         await Task.Delay(isLost ? LossNoticeDelayMs : 0).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         listener.Notify(new Disassociated(DisassociateInfo.Unknown));
     }

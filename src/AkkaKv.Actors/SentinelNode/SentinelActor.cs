@@ -133,7 +133,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         _journal.Close();
     }
 
-    /// <summary>A process of another cluster gets no lease, and its votes do not count.</summary>
+    /// <summary>Ignores messages from processes that belong to another cluster, so that they get no lease and their votes do not count.</summary>
     protected override bool AroundReceive(Receive receive, object message) =>
         (message is NodeMessage or PeerMessage or LeaseMessage or SlotMessage && _foreign.Has(Sender.GetNode())) || base.AroundReceive(receive, message);
 

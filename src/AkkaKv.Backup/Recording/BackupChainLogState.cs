@@ -12,7 +12,7 @@ internal sealed class BackupChainLogState(BackupChain chain, long startedAt)
     /// <summary>When the base snapshot was taken, on the monotonic clock.</summary>
     public long StartedAt => startedAt;
 
-    /// <summary>The end of the log. It is always a committed position, so that a new master can continue there.</summary>
+    /// <summary>The position in the replication stream up to which the backup has the shard's log. It is always a committed position, so that after a failover the backup can continue from it at the new master.</summary>
     public StreamPosition End { get; set; } = chain.End;
 
     /// <summary>

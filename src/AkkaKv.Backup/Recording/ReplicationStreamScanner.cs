@@ -4,17 +4,14 @@ using AkkaKv.Backup.Archives;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>
-/// Finds the ends of commands and transactions in a replication stream, notes commands about whole databases, and blanks secrets. It resumes where its input
-/// ended.
-/// </summary>
+/// <summary>Scans a replication stream for a backup: finds where commands and transactions end, records FLUSHALL, FLUSHDB and SWAPDB, and blanks secrets. Each call continues where the previous input ended.</summary>
 internal sealed class ReplicationStreamScanner(long offset, int database)
 {
     private const int HeaderLengthMax = 16;
 
     private readonly List<DatabaseEvent> _openEvents = [];
 
-    // Both positions are relative to Offset. _position may lie beyond the input, at the end of an argument that has not arrived.
+    // The scan position and the start of the current command, both relative to the scanner's replication offset. The scan position may lie beyond the input, at the end of an argument that has not fully arrived.
     private long _position;
     private int _commandStart;
 
@@ -24,7 +21,7 @@ internal sealed class ReplicationStreamScanner(long offset, int database)
     private bool _isInTransaction;
     private (long TimeMs, string Client) _flushMark = (0, "");
 
-    /// <summary>The end of the last whole command or transaction.</summary>
+    /// <summary>The replication offset at the end of the last complete command or transaction scanned.</summary>
     public long Offset { get; private set; } = offset;
 
     /// <summary>The database that is selected at <see cref="Offset"/>.</summary>
@@ -140,7 +137,7 @@ internal sealed class ReplicationStreamScanner(long offset, int database)
     private static int TakeDatabase(ref Span<byte> arguments) =>
         Utf8Parser.TryParse(TakeArgument(ref arguments), out int number, out _) ? number : throw new InvalidDataException("a database number is malformed");
 
-    /// <summary>Takes the next argument; empty after the last one.</summary>
+    /// <summary>Consumes and returns the next argument of a RESP command. Returns an empty span if none is left.</summary>
     private static Span<byte> TakeArgument(scoped ref Span<byte> arguments)
     {
         if (arguments.IsEmpty || !TryReadHeader(arguments, '$', out var length, out var start))

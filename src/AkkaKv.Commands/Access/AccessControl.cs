@@ -124,7 +124,7 @@ internal sealed class AccessControl
         _defaultChanged?.Invoke(Default);
     }
 
-    /// <summary>Takes a user's passwords from its password file from now on. Returns whether a password was removed.</summary>
+    /// <summary>Sets an ACL user's passwords to those read from the user's password file, which from now on determines them. Returns whether any earlier password was removed.</summary>
     public bool SetFromFile(string name, SecretPair passwords)
     {
         Files.Set(name, passwords);

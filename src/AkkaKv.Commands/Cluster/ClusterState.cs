@@ -28,7 +28,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>The known state of all shards. It is not reported to clients until it is complete.</summary>
     public ClusterView View { get; private set; } = ClusterView.Unknown;
 
-    /// <summary>The node's wait for the cluster's users and settings; null if there is no node to fetch them from.</summary>
+    /// <summary>Tracks whether this node is still waiting to fetch the cluster's ACL users and settings; null if there is no other node to fetch them from.</summary>
     public ClusterSettingsWait? SettingsWait { get; init; }
 
     /// <summary>The version of the slot map that the host has on disk; null if it does not persist the map.</summary>
@@ -49,7 +49,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>The newest known slot map, which <see cref="Owns"/> uses; null if no map is known.</summary>
     internal SlotMap? NewestMap => _rights.Map;
 
-    /// <summary>Whether this node knows the cluster, and its shard owns a slot.</summary>
+    /// <summary>Whether this node knows the slots and nodes of all shards, and its own shard owns at least one hash slot.</summary>
     internal bool HasSlots => IsKnown && NewestMap?.SpansOf(ShardName).Count > 0;
 
     /// <summary>Whether a shard that owns slots has no master that the sentinels can reach.</summary>
@@ -58,7 +58,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>This master's outgoing slot move; null if there is none.</summary>
     public SlotMove? OwnMove { get; private set; }
 
-    /// <summary>Whether requests for the slots of <see cref="OwnMove"/> are held, because the target is catching up or may already own them.</summary>
+    /// <summary>Whether requests for the hash slots of this master's outgoing move (<see cref="OwnMove"/>) are being delayed, because the target shard is catching up or may already own the slots.</summary>
     public bool IsHolding { get; private set; }
 
     /// <summary>The incoming slot import; null if there is none.</summary>
@@ -116,7 +116,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
         UpdateHolds();
     }
 
-    /// <summary>Sets the incoming import when it starts or completes, or clears it with null.</summary>
+    /// <summary>Records the slot move that this node is importing, when the import starts or completes. Null means that there is none.</summary>
     internal void SetImport(SlotImport? import)
     {
         Import = import;
@@ -137,10 +137,10 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>Whether the slot belongs to this node's shard.</summary>
     public bool Owns(int slot) => _rights.Owns(slot);
 
-    /// <summary>Whether <see cref="IsAwaited"/> can be true for any slot. Usually false, which saves reading the clock.</summary>
+    /// <summary>Whether any hash slot may be so newly assigned that its previous owner could still serve it; see <see cref="IsAwaited"/>. Usually false, which lets callers skip reading the clock.</summary>
     public bool MayAwaitAny => _rights.MayAwaitAny;
 
-    /// <summary>Whether the slot was given to this node's shard a moment ago, and another master may still serve it.</summary>
+    /// <summary>Whether the hash slot was assigned to this node's shard so recently that its previous owner may still be serving it.</summary>
     public bool IsAwaited(int slot, long nowMs) => _rights.IsAwaited(slot, nowMs);
 
     private void UpdateHolds() => HoldsAny = IsHolding || Import is { IsComplete: true } || MovesLeftBehind.Any();

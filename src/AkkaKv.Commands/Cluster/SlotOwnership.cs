@@ -23,7 +23,7 @@ public sealed class SlotOwnership
     /// <summary>The memory used by each slot's keys.</summary>
     internal SlotMemory Memory { get; }
 
-    /// <summary>The incoming slot imports.</summary>
+    /// <summary>Manages the imports of hash slots that other shards are moving to this node.</summary>
     internal SlotImportCoordinator Imports { get; }
 
     /// <summary>Notifies clients of slot moves.</summary>
@@ -32,7 +32,7 @@ public sealed class SlotOwnership
     /// <summary>The number of local keys in the move's slots.</summary>
     public long CountKeys(SlotMove move) => move.Slots.Sum(range => Enumerable.Range(range.First, range.Count).Sum(_engine.ForeignKeys.CountOf));
 
-    /// <summary>Requests held until the node can redirect them.</summary>
+    /// <summary>Delays client requests until this node can redirect them to another node.</summary>
     internal RedirectionDelay Redirections { get; }
 
     /// <summary>
@@ -60,9 +60,7 @@ public sealed class SlotOwnership
         return true;
     }
 
-    /// <summary>
-    /// Picks slots carrying about this fraction of the shard's measured load. Empty if no choice would help; null if the measurement is unfinished.
-    /// </summary>
+    /// <summary>Picks hash slots to move that together carry about the given fraction of the shard's measured load. Returns an empty list if no choice would improve the balance, and null if the load is still being measured.</summary>
     public IReadOnlyList<SlotRange>? Choose(double fraction, LoadWeights weights)
     {
         if (_engine.Cluster?.Survey is not { IsComplete: true } survey)
@@ -101,7 +99,7 @@ public sealed class SlotOwnership
             Imports.End();
         }
 
-        // The keys that are being loaded are not in the store yet, and nothing is known of their origin.
+        // Track which keys in other shards' hash slots are safe to delete, but not while data is loading: those keys are not in the store yet, and their origin is unknown.
         ForeignSlotKeys foreign = _engine.ForeignKeys;
         if (view.Map is { } map && _engine.Server.Loading is null)
         {
@@ -149,11 +147,8 @@ public sealed class SlotOwnership
         Decided(nowMs);
     }
 
-    /// <summary>
-    /// Tries to give up this node's shard assignment, after which its data is set aside and imports are refused. Allowed only if the shard has no slots and
-    /// none are moving to it. A node without a slot map must have no keys.
-    /// </summary>
-    /// <param name="isWanted">Whether a replica may leave a shard that has slots, because a user requested it or enough other nodes have the data.</param>
+    /// <summary>Tries to take this node out of its shard, after which its data is set aside and it refuses slot imports. Normally allowed only if the shard owns no hash slots and none are moving to it; if the node knows no slot map, it must have no keys.</summary>
+    /// <param name="isWanted">Whether a replica may leave even though its shard owns hash slots, because an operator asked for it or enough other nodes have the data.</param>
     public bool TryGiveUpAssignment(bool isWanted)
     {
         if ((isWanted && _engine.Replication.IsReplica) || !HasNeededData())
@@ -174,7 +169,7 @@ public sealed class SlotOwnership
         ? cluster.Import is not null || map.RangesOf(cluster.ShardName).Count > 0 || map.Moves.Any(move => move.To == cluster.ShardName)
         : Enumerable.Range(0, _engine.Store.DatabaseCount).Any(index => _engine.Store[index].Count > 0);
 
-    /// <summary>Starts an import on this connection. Returns an error if it cannot start yet, or null.</summary>
+    /// <summary>Starts importing the keys of a slot move over the given connection. Returns null on success, or an error if the import cannot start yet.</summary>
     internal string? BeginImport(ClientSession session, string moveId) =>
         _isGivenUp ? "TRYAGAIN This node is about to belong to no shard" : Imports.Begin(session, moveId);
 
@@ -210,7 +205,7 @@ public sealed class SlotOwnership
             return;
         }
 
-        // The slot move's source restarts the move with this shard's next master, and this node then receives the imported keys by replication.
+        // This node is now a replica, so end its slot import. The source shard restarts the move with this shard's next master, and this node then receives the keys by replication.
         Imports.End();
         foreach (int slot in map.Moves.Where(move => move.To == cluster.ShardName).SelectMany(ForeignSlotDeletionTracker.SlotsOf))
         {
@@ -223,7 +218,7 @@ public sealed class SlotOwnership
         // The slots' new owner does not know which keys clients have read here (including missing keys), so it could not invalidate their caches.
         _engine.Tracking.InvalidateAll();
 
-        // Only the master that moved the slots has already released the clients blocked on them. A replica's blocked clients are redirected now.
+        // Redirect the clients that are blocked on keys in the lost hash slots. The master that moved the slots has done so already, but a replica has not.
         _engine.Waiting.HoldBack(slot => !cluster.Owns(slot));
     }
 

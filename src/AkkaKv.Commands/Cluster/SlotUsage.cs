@@ -11,10 +11,10 @@ internal sealed class SlotUsage(CommandEngine engine)
     private readonly SlotOwnershipCheck _slots = new(engine);
     private SlotUsageCounters[]? _counters;
 
-    /// <summary>A slot's counters since it came to this shard, or since CONFIG RESETSTAT.</summary>
+    /// <summary>A hash slot's usage counters, accumulated since this shard got the slot or since CONFIG RESETSTAT.</summary>
     public SlotUsageCounters Of(int slot) => _counters?[slot] ?? default;
 
-    /// <summary>Counts an executed command. Commands in a transaction count individually; a script counts once, for the slot of its declared keys.</summary>
+    /// <summary>Adds an executed command to its hash slot's statistics. Commands in a transaction count individually; a script counts once, for the slot of its declared keys.</summary>
     public void Count(CommandContext context, CommandRow row, in Arguments request, long nanoseconds, long replyBytes)
     {
         if (row.Keys.Count == 0 || context.IsInScript || engine.Cluster is not { } cluster)
@@ -58,7 +58,7 @@ internal sealed class SlotUsage(CommandEngine engine)
         }
     }
 
-    /// <summary>The length in RESP of a request whose bytes were not kept.</summary>
+    /// <summary>Computes a request's length in RESP from its arguments, for when its raw bytes are not available.</summary>
     private static long EncodedLength(in Arguments request)
     {
         long length = HeaderLength(request.Count);

@@ -16,7 +16,7 @@ public static class LfuCounter
     /// <summary>The LFU access clock of a key that is created at <paramref name="nowMs"/>.</summary>
     public static uint New(long nowMs) => Clock(nowMs, Initial);
 
-    /// <summary>The access clock for a key with a given counter.</summary>
+    /// <summary>Packs an LFU counter and the current minute into a key's 24-bit LFU data.</summary>
     public static uint With(byte counter, long nowMs) => Clock(nowMs, counter);
 
     /// <summary>A key's LFU counter at <paramref name="nowMs"/>, after decay.</summary>
@@ -36,10 +36,7 @@ public static class LfuCounter
         return (byte)(counter > lowered ? counter - lowered : 0);
     }
 
-    /// <summary>
-    /// The access clock after one more use. The counter grows by one with a probability of one in (counter - <see cref="Initial"/>) *
-    /// <paramref name="logFactor"/> + 1 (Morris's approximate counting).
-    /// </summary>
+    /// <summary>Returns a key's LFU data after one more access. The counter grows by one with probability 1 / ((counter - <see cref="Initial"/>) * <paramref name="logFactor"/> + 1), as in Morris's approximate counting.</summary>
     /// <param name="clock">The entry's access clock.</param>
     /// <param name="nowMs">The current time in Unix milliseconds.</param>
     /// <param name="decayMinutes">The minutes after which the counter drops by one (<c>lfu-decay-time</c>).</param>

@@ -61,7 +61,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
         HasChanges = true;
     }
 
-    /// <summary>Indexes the changed keys. No handler may be in the middle of a change.</summary>
+    /// <summary>Updates the search indexes for the keys that have changed. Must not be called while a command is in the middle of modifying a value.</summary>
     public void Apply(long nowMs)
     {
         if (!HasChanges)
@@ -88,7 +88,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
         HasChanges = false;
     }
 
-    /// <summary>Schedules an index that may have background work.</summary>
+    /// <summary>Queues a search index for background work, unless it is already queued.</summary>
     public void Schedule(SearchIndexCatalogEntry entry)
     {
         if (!entry.IsQueued)
@@ -105,7 +105,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
         }
     }
 
-    /// <summary>Runs one step of one index's background work; false if there is no work.</summary>
+    /// <summary>Does a small amount of background work for the next search index that has some. Returns false if no index has any.</summary>
     public bool WorkSome(long nowMs)
     {
         if (!_withWork.TryDequeue(out SearchIndexCatalogEntry? entry))
@@ -124,9 +124,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
 
     private static IEnumerable<byte[]> PrefixesOf(SearchIndexCatalogEntry entry) => entry.Definition.Prefixes.Distinct().Select(Encoding.Latin1.GetBytes);
 
-    /// <summary>
-    /// Runs one step of an index's background work and returns whether more is due. If memory runs out, the work pauses until the cron schedules it again.
-    /// </summary>
+    /// <summary>Does a small amount of a search index's background work, and returns whether more remains. If memory runs out, the work pauses until the periodic timer schedules it again.</summary>
     private static bool TryWork(SearchIndexCatalogEntry entry, long nowMs)
     {
         try
@@ -154,7 +152,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
         }
         catch (OutOfMemoryException)
         {
-            // Rescan all keys. Queries wait for the scan, so no query misses the key that could not be indexed.
+            // Indexing the key ran out of memory, so rescan all keys. Queries wait for the scan, so none of them misses that key.
             entry.BeginScan();
         }
         catch (Exception e)

@@ -26,7 +26,7 @@ public static class PortCommandLookup
 
     /// <summary>Runs COMMAND or one of its subcommands.</summary>
     /// <param name="table">The port's commands.</param>
-    /// <param name="row">The row of COMMAND or of the requested subcommand.</param>
+    /// <param name="row">The command table entry of COMMAND, or of the requested subcommand.</param>
     /// <param name="request">The COMMAND request with its arguments.</param>
     /// <param name="reply">The writer for the reply to COMMAND.</param>
     public static void Describe(CommandTable table, CommandRow row, in Arguments request, ReplyWriter reply)

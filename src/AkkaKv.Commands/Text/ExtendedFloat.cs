@@ -54,7 +54,7 @@ public readonly struct ExtendedFloat
         return Round(negative, quotient, (int)-shift, !remainder.IsZero);
     }
 
-    /// <summary>The number nearest to magnitude * 2^exponent. <paramref name="more"/> is the sticky bit: non-zero lower bits were dropped.</summary>
+    /// <summary>Rounds magnitude * 2^exponent to the nearest 80-bit floating point number. <paramref name="more"/> is the sticky bit: true if non-zero low bits were already dropped from the magnitude.</summary>
     internal static ExtendedFloat Round(bool negative, BigInteger magnitude, int exponent, bool more)
     {
         if (magnitude.IsZero)
@@ -76,7 +76,7 @@ public readonly struct ExtendedFloat
             exponent++;
         }
 
-        // The top bit of a normal number is set; numbers too small for that keep the smallest exponent.
+        // Normalise the result: shift the mantissa left until its top bit is set, but stop at the minimum exponent, which leaves a subnormal number.
         int room = Math.Min(MantissaBits - bits, exponent - MinExponent);
         if (room > 0)
         {
@@ -87,7 +87,7 @@ public readonly struct ExtendedFloat
         return exponent > MaxExponent ? Infinity(negative) : new ExtendedFloat(negative, (ulong)magnitude, exponent);
     }
 
-    /// <summary>The rounded sum; infinite on overflow. The caller must reject infinite operands.</summary>
+    /// <summary>Adds two 80-bit floating point numbers and rounds the result, which is infinite on overflow. The caller must reject infinite operands.</summary>
     public static ExtendedFloat operator +(ExtendedFloat left, ExtendedFloat right)
     {
         if (left.IsInfinite || right.IsInfinite)
@@ -118,7 +118,7 @@ public readonly struct ExtendedFloat
             return _negative && !other._negative;
         }
 
-        // The difference of two numbers that are not equal never rounds to zero.
+        // Comparing by subtraction is exact, because the difference of two unequal numbers never rounds to zero.
         return this + -other is { IsNegative: true, IsZero: false };
     }
 
@@ -143,7 +143,7 @@ public readonly struct ExtendedFloat
         return System.Text.Encoding.ASCII.GetBytes(_negative && text != "0" ? "-" + text : text);
     }
 
-    /// <summary>Multiplies by 1000 with normal rounding, then rounds up to an integer; false if the result overflows 64 bits.</summary>
+    /// <summary>Multiplies this number by 1000 in 80-bit floating point, then rounds the product up to an integer. Returns false if the result does not fit in 64 bits.</summary>
     public bool TryGetThousandfoldCeiling(out long value)
     {
         ExtendedFloat product = Round(_negative, new BigInteger(_mantissa) * 1000, _exponent, false);

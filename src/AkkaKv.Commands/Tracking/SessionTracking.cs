@@ -40,7 +40,7 @@ public sealed class SessionTracking
     /// <summary>The memory used by the connection's BCAST key prefixes.</summary>
     internal long PrefixBytes { get; set; }
 
-    /// <summary>Whether the keys that the running command reads are remembered.</summary>
+    /// <summary>Whether client-side caching tracks the keys that the running command reads, so that this connection is told when they change.</summary>
     internal bool RemembersReads => !IsBroadcast && Selection switch
     {
         TrackingOptMode.OptIn => IsCachingGiven,

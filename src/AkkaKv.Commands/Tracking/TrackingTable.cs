@@ -12,10 +12,10 @@ namespace AkkaKv.Commands.Tracking;
 /// </summary>
 public sealed class TrackingTable
 {
-    // How many keys beyond tracking-table-max-keys are dropped per step. Each step scans the table from its start.
+    // The most tracked keys that are invalidated in one pass when there are more than tracking-table-max-keys. Each pass scans the tracking table from its start.
     private const int DropsPerRound = 128;
 
-    // The estimated managed memory of a tracked key and of one reader.
+    // The estimated managed memory, in bytes, for each key tracked for client-side caching, and for each connection that has read such a key.
     private const int KeyBytes = 160;
     private const int ReaderBytes = 24;
 
@@ -111,7 +111,7 @@ public sealed class TrackingTable
         }
     }
 
-    /// <summary>Invalidates a key changed or removed by <paramref name="by"/>, which is null for expiry and eviction.</summary>
+    /// <summary>Tells the clients that may have cached a key that it was changed or removed. <paramref name="by"/> is the session that changed it; null for expiry and eviction.</summary>
     internal void Invalidate(ClientSession? by, ReadOnlySpan<byte> key)
     {
         if (ClientCount == 0 && _readers.Count == 0)

@@ -9,7 +9,7 @@ namespace AkkaKv.Keyspace.Vectors;
 /// </summary>
 internal enum FloatDistanceKind : byte
 {
-    /// <summary>No float kernel is used, because the vectors belong to a vector set and not to a search index.</summary>
+    /// <summary>None of these distance functions is used, because the vectors belong to a vector set and not to a search index.</summary>
     None,
     Product16,
     Product32,
@@ -53,7 +53,7 @@ internal static unsafe class FloatDistances
         return double.IsFinite(distance) ? distance : double.PositiveInfinity;
     }
 
-    // The distances for other component widths are in a separate method, because the compiler's inlining budget per method is limited.
+    // Computes the distance for vectors with 16-bit or 64-bit components. It is separate from the 32-bit case because the JIT compiler limits how much it inlines into one method.
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     private static double OfOtherWidth(VectorFormat format, byte* left, byte* right) => format.Kernel switch
     {
@@ -76,7 +76,7 @@ internal static unsafe class FloatDistances
         nint lanes = Vector256<T>.Count;
         if (length >= lanes)
         {
-            // Use four independent sums, because each addition to one sum waits for the previous addition.
+            // Use four independent accumulators so that the processor can overlap the additions. With only one, each addition would wait for the previous one.
             Vector256<T> first = default, second = default, third = default, fourth = default;
             for (; index + (4 * lanes) <= length; index += 4 * lanes)
             {
@@ -138,10 +138,7 @@ internal static unsafe class FloatDistances
 
         public static float At(byte* vector, nint index) => (float)((Half*)vector)[index];
 
-        /// <summary>
-        /// Converts half-precision components to floats, for which .NET has no vector instruction. No step yields a subnormal float, for which some processors
-        /// need a hundred cycles.
-        /// </summary>
+        /// <summary>Converts half-precision vector components to floats with bit operations, because .NET has no SIMD instruction for it. No intermediate value is a subnormal float, which costs some processors a hundred cycles.</summary>
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public static Vector256<float> From(byte* vector, nint index)
         {

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>A distance and a node's id in one number, which sorts by distance and then by id.</summary>
+/// <summary>Packs a vector search candidate (its distance and its HNSW graph node's id) into one number that sorts by distance and then by id.</summary>
 internal static class GraphCandidate
 {
     public static long Of(float distance, int id) => ((long)Ordered(BitConverter.SingleToInt32Bits(distance)) << 32) | (uint)id;
@@ -11,7 +11,7 @@ internal static class GraphCandidate
 
     public static float DistanceOf(long candidate) => BitConverter.Int32BitsToSingle(Ordered((int)(candidate >> 32)));
 
-    // Rounding can make a distance negative, and negative floats sort backwards as integers.
+    // Maps a float's bits to an integer that sorts like the float. The raw bits of negative floats sort backwards, and rounding can make a distance negative.
     private static int Ordered(int bits) => bits ^ ((bits >> 31) & int.MaxValue);
 }
 
@@ -24,7 +24,7 @@ internal sealed class CandidateHeap
 
     public long Least => _items[0];
 
-    /// <summary>The heap's search candidates, in unspecified order.</summary>
+    /// <summary>The vector search candidates in this binary heap, in no particular order.</summary>
     public Span<long> Items => _items.AsSpan(0, Count);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -7,9 +7,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>
-/// Applies a data node's configured passwords at the start, when a changed password replaces the saved ones, and whenever a password file changes.
-/// </summary>
+/// <summary>Applies a data node's configured passwords at startup and whenever a password file changes. At startup, a changed password in the configuration replaces the saved ones.</summary>
 /// <remarks>
 /// CONFIG REWRITE and ACL SAVE write the default user with its passwords, which then override <c>gateway.password</c>. So the node records which password was
 /// configured at the time of the save. A redis.conf is the operator's own file, and is read as Redis reads it.
@@ -37,7 +35,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
     /// </summary>
     public bool Start()
     {
-        // Leave out users from files that the server rewrites: those files differ between nodes even if no operator edited them.
+        // Record the configured passwords and ACL users, for comparison between nodes. Leave out users from an ACL file or a redis.conf: the server rewrites those files, so they differ between nodes even if no operator edited them.
         Passwords.Declare(MarkOf(Password), MarkOf(MasterPassword), HasAclFile || Settings.ConfigFile is not null ? "" : Settings.DeclaredUserLines);
         var isOutdated = IsSavedPasswordOutdated();
         if (isOutdated)
@@ -84,7 +82,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
         }
     }
 
-    /// <summary>Records the configured password after the users were saved to a file.</summary>
+    /// <summary>After the ACL users were saved to a file, records which password was configured at that time, so that a later start can detect a changed password.</summary>
     public void Saved()
     {
         if (Settings.ConfigFile is not null)
@@ -114,7 +112,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
 
         try
         {
-            // Keep the saved passwords if the configured one was removed, or if the operator has edited them since the save.
+            // Keep the saved passwords if the password setting was removed from the configuration, or if the operator has edited the saved passwords by hand.
             if (Encoding.ASCII.GetString(_record.Read() ?? []).Split(' ') is [var configured, var saved])
             {
                 return MarkOf(Password) is { Length: > 0 } now && now != configured && saved == Passwords.SavedDefaultMark;
@@ -126,7 +124,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
             return false;
         }
 
-        // Earlier releases saved users without recording which password was configured.
+        // There is no record of which password was configured, because earlier releases saved ACL users without one. Write the record now.
         if (IsDefaultUserKept)
         {
             Saved();

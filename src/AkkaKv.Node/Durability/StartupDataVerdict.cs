@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Durability;
 /// <param name="Age">How long ago the loaded files were last written.</param>
 internal readonly record struct LoadedFiles(string? History, long Offset, bool IsAppendOnly, bool HasKeys, TimeSpan Age = default);
 
-/// <summary>How a node's files compare with its quorum.json.</summary>
+/// <summary>The result of checking a starting node's data files against its quorum state file, quorum.json.</summary>
 internal enum StartupDataState
 {
     /// <summary>The node has neither data nor a quorum.json.</summary>
@@ -20,7 +20,7 @@ internal enum StartupDataState
     /// <summary>The node has data but no usable quorum.json.</summary>
     NoRecord,
 
-    /// <summary>The node has a quorum.json but no data.</summary>
+    /// <summary>The node has its quorum state file (quorum.json) but no data.</summary>
     NoData,
 
     /// <summary>The data files are the node's own, but the node did not count towards a majority when it stopped.</summary>
@@ -32,19 +32,16 @@ internal enum StartupDataState
     /// <summary>The node confirmed writes before they were fsynced, and the machine has restarted since.</summary>
     MachineRestarted,
 
-    /// <summary>The data files are not known to be the last files that the node wrote.</summary>
+    /// <summary>The node cannot verify that its data files are the ones that it last wrote; they may be an older copy.</summary>
     OtherFiles,
 
     /// <summary>The node shut down cleanly with a complete append-only file, and its files were then replaced by others.</summary>
     Replaced,
 }
 
-/// <summary>
-/// The member state of a starting node, decided from its quorum.json and its data files. The replication position always comes from the data files, never from
-/// quorum.json.
-/// </summary>
+/// <summary>A starting node's state as a quorum member, decided from its quorum.json and its data files. The replication position always comes from the data files, never from quorum.json.</summary>
 /// <param name="Kind">The result of comparing quorum.json with the data files.</param>
-/// <param name="MemberState">The recorded member state that applies to the data; null if none does.</param>
+/// <param name="MemberState">The node's state as a quorum member that quorum.json records for the loaded data's replication id and offset; null if it records none.</param>
 internal sealed record StartupDataVerdict(StartupDataState Kind, MemberStateAtEpoch? MemberState = null)
 {
     /// <summary>
@@ -101,7 +98,7 @@ internal sealed record StartupDataVerdict(StartupDataState Kind, MemberStateAtEp
             return StartupDataState.OtherFiles;
         }
 
-        // After a loss of power the node's own file may be shorter than it was, unless it was fsynced at the stop.
+        // After a power loss, the node's append-only file may have lost its tail, unless it was fsynced at shutdown. A shorter file then does not mean that it was replaced.
         var hasLostCache = memory.KeptBy == DurabilityLevel.System && (boot.Length == 0 || memory.Boot != boot);
         if (files.Offset < (memory.KeptUntil ?? memory.EndedAt) && !(hasLostCache && memory.EndedAt is null))
         {

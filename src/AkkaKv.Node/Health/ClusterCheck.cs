@@ -13,7 +13,7 @@ internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster clust
         : [DescribeNoSentinel() with { Shard = cluster.Shards.Count > 0 ? cluster.Shards[0].Name : null }];
 
     /// <summary>Checks the process that answers the status request.</summary>
-    /// <param name="isDown">Whether an outage is known, which explains why a router is not ready.</param>
+    /// <param name="isDown">Whether a cluster outage has already been found. If so, a router's failure to reach the masters is not reported separately.</param>
     public IEnumerable<HealthFinding> CheckOwn(bool isDown)
     {
         var own = facts.Own;

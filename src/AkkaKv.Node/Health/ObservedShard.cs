@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Health;
 
-/// <summary>A master with its replicas, as one sentinel or the data node itself sees them.</summary>
+/// <summary>A shard (a master and its replicas) as reported by one sentinel, or by one of the shard's data nodes.</summary>
 internal sealed class ObservedShard
 {
     private readonly AttachedReplica[] _attached;
@@ -15,11 +15,11 @@ internal sealed class ObservedShard
         Master = nodes.Find(node => node.IsMaster) ?? new ObservedNode(new InstanceOutlook(seen.Address, IsMaster: true, "down", 0));
         _attached = [.. ObservedNode.ReplicasIn(Master.Info)];
 
-        // A replica that has moved to another shard is briefly still listed under its old shard, but reports its new shard's quorum.
+        // Prefer the quorum reported by the master, or by a node whose quorum includes the master. A replica that has moved to another shard is briefly still listed under its old shard, but reports its new shard's quorum.
         Members = nodes.Where(node => node.Quorum is not null)
             .MaxBy(node => (node.IsMaster || node.Quorum!.Members.Contains(Master.MemberName), node.Quorum!.Epoch, node.IsMaster))?.Quorum!.Members ?? [];
 
-        // Sentinels do not list a member that has never run, or that has replica-announced off.
+        // Add the quorum members that the sentinel does not list: those that have never run, and those with replica-announced off.
         var missing = IsWatched ? Members.Except(nodes.SelectMany(node => (string[])[node.MemberName, node.Address])) : [];
         var replicas = nodes.Where(node => node != Master).Concat(missing.Select(name => new ObservedNode(
             new InstanceOutlook(name, IsMaster: false, _attached.Any(replica => replica.Address == name && replica.IsOnline) ? "ok" : "down", 0))));
@@ -45,7 +45,7 @@ internal sealed class ObservedShard
     /// <summary>Whether this view of the shard comes from a sentinel, not from the data node itself.</summary>
     public bool IsWatched => Seen.Sentinels.Length > 0;
 
-    /// <summary>Whether the view has the nodes' INFO, which sentinels of earlier releases do not send.</summary>
+    /// <summary>Whether the report on this shard includes its nodes' INFO output. Sentinels of earlier releases do not send it.</summary>
     public bool IsDetailed => Nodes.Any(node => node.Seen.Info is not null);
 
     /// <summary>The shard's slots in the newest map; null in a cluster without shards.</summary>
@@ -61,7 +61,7 @@ internal sealed class ObservedShard
     public static int[][] ParseSlots(string text) =>
         [.. text.Split(' ').Select(word => SlotRange.TryParse(word, out var range) ? new[] { range.First, range.Last } : null).OfType<int[]>()];
 
-    /// <summary>Builds the shard from a data node's own INFO, which names its master or its replicas.</summary>
+    /// <summary>Describes a shard from the INFO output of one of its data nodes, which names that node's master or its replicas.</summary>
     public static ObservedShard OfOwn(string name, string address, string infoText)
     {
         var info = new InfoLines(infoText);
@@ -110,10 +110,7 @@ internal sealed class ObservedShard
             keys, memory, maxMemory, requests, latency, clients);
     }
 
-    /// <summary>
-    /// The replica's lag in bytes. The master's INFO has both offsets for one instant, but without a quorum replicas confirm only once a second, so the
-    /// replica's own offset is used if it is larger.
-    /// </summary>
+    /// <summary>The replica's lag in bytes. The master's INFO gives its own offset and the replica's confirmed offset at the same instant. Without a quorum, replicas confirm only once a second, so the offset from the replica's own INFO is used if it is larger.</summary>
     private long? LagOf(ObservedNode node) =>
         node.State == ProcessState.Down ? null
         : node.IsMaster ? 0

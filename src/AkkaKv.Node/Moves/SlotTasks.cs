@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>This node's moves, and the imports that it has asked for, as the tasks of CLUSTER MIGRATION.</summary>
+/// <summary>Presents this node's outgoing slot moves, and the slot imports that it has requested, as the tasks of the CLUSTER MIGRATION command.</summary>
 internal sealed class SlotTasks(SlotMoveServices host, SlotMover mover) : ISlotMigrationTasks
 {
     private const int ImportsKept = 50;
@@ -41,7 +41,7 @@ internal sealed class SlotTasks(SlotMoveServices host, SlotMover mover) : ISlotM
         _imports.Where(import => taskId is null || import.Report.Id == taskId).Count(import => import.Cancel())
         + Moves.Where(report => taskId is null || TaskOf(report).Id == taskId).Count(report => mover.Cancel(report.Move));
 
-    /// <summary>Updates the newest import, the only one that can be running. Called several times a second, and when the slot map changes.</summary>
+    /// <summary>Updates the state of the newest slot import, which is the only one that can still be running. Called several times a second, and when the slot map changes.</summary>
     public void Poll() => _imports.LastOrDefault()?.Poll();
 
     private static SlotMigrationTask TaskOf(SlotMoveReport report) =>

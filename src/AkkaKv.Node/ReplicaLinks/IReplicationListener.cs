@@ -3,7 +3,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <summary>Callbacks from replication to the rest of the data node. Called inside the keyspace actor.</summary>
 internal interface IReplicationListener
 {
-    /// <summary>Whether clients wait for replies that only this node can give. A planned failover lets the node send those replies first.</summary>
+    /// <summary>Whether clients are waiting for replies that only this node can send. A planned failover lets the node send them before it gives up the master role.</summary>
     bool OwesAnswers { get; }
 
     /// <summary>Called when the node's role, its master or the state of its link to the master has changed.</summary>
@@ -15,7 +15,7 @@ internal interface IReplicationListener
     /// <summary>Called when the node's term as the master of a quorum ends: replies that wait for a majority's confirmation will never get it.</summary>
     void LeadershipEnded();
 
-    /// <summary>Keeps a copy of the node's data, for the given reason. Returns what went wrong, or null.</summary>
+    /// <summary>Saves a backup copy of the node's data before it is overwritten. Returns an error message, or null on success.</summary>
     string? KeepAside(string reason);
 
     /// <summary>Called when a master's snapshot has replaced the node's data.</summary>

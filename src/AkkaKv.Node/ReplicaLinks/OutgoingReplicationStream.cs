@@ -20,10 +20,10 @@ internal sealed class OutgoingReplicationStream(
     private long? _end;
     private long _upkeptAt;
 
-    /// <summary>Whether a request for confirmations waits to be appended.</summary>
+    /// <summary>Whether a REPLCONF GETACK is waiting to be appended to the replication stream.</summary>
     public bool WantsAcknowledgements => _acksWanted && _end is null;
 
-    /// <summary>Whether the stream has ended, and a replica of this master has yet to confirm all of it.</summary>
+    /// <summary>Whether this master has ended its replication stream for a shutdown, and some replica has not yet confirmed all of it.</summary>
     public bool HasLaggingReplica => _end is { } end && !master.IsFollowing && !replicas.Roster.HaveAll(end);
 
     /// <summary>Schedules a REPLCONF GETACK to the replicas for the end of the current keyspace message.</summary>
@@ -51,7 +51,7 @@ internal sealed class OutgoingReplicationStream(
 
         _end = history.Offset;
 
-        // Asking the replicas to confirm is faster than waiting for their periodic confirmations.
+        // Send REPLCONF GETACK, which is faster than waiting for the replicas' periodic confirmations.
         if (HasLaggingReplica && quorum.MayAppend)
         {
             history.Buffer.Append(ReplicationStreamCommands.GetAck);
@@ -71,9 +71,7 @@ internal sealed class OutgoingReplicationStream(
         }
     }
 
-    /// <summary>
-    /// After a divergence, begins a new history: this node's replicas need a full resynchronisation, and so does the node itself if it has a master.
-    /// </summary>
+    /// <summary>If the data no longer match the replication stream, starts a new stream with a new replication id. This node's replicas then need a full resynchronisation, and so does the node itself if it has a master.</summary>
     public void ResetHistoryIfDiverged()
     {
         if (!_hasDiverged)

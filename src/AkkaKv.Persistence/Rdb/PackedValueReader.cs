@@ -78,10 +78,10 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
         return true;
     }
 
-    /// <summary>Adds a ziplist's elements to the current list. An empty node is skipped.</summary>
+    /// <summary>Adds a ziplist's elements to the list being loaded from the RDB file. An empty ziplist is skipped.</summary>
     public void AddZiplistToList(ReadOnlySpan<byte> bytes) => ReadListZiplist(bytes, Checked(Ziplist.Check(bytes), "ziplist"));
 
-    /// <summary>Adds a listpack's elements to the current list. An empty node is skipped.</summary>
+    /// <summary>Adds a listpack's elements to the list being loaded from the RDB file. An empty listpack is skipped.</summary>
     public void AddListpackToList(ReadOnlySpan<byte> bytes)
     {
         if (CheckListpack(bytes) > 0)

@@ -91,7 +91,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
         }
     }
 
-    /// <summary>Reads the next element or node of the RDB value in progress.</summary>
+    /// <summary>Reads the next part of the current RDB value: one element, or one packed group of elements such as a listpack.</summary>
     public bool TryContinue(ref RdbCursor cursor)
     {
         if (_module is not null)
@@ -315,7 +315,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
 
     private bool TryExpiringField(ref RdbCursor cursor)
     {
-        // The expiry is stored relative to the value's earliest expiry, plus one. 0 means that the field does not expire.
+        // A hash field's expiry is stored as 1 plus its distance from the hash's earliest field expiry. 0 means that the field does not expire.
         if (!cursor.TryNumber(out var expiry) || !_first.TryRead(ref cursor, out var field) || !_second.TryRead(ref cursor, out var value))
         {
             return false;

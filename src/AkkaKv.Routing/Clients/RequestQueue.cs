@@ -10,7 +10,7 @@ internal sealed class RequestQueue(RequestPool pool)
 
     public Request? Tail { get; private set; }
 
-    /// <summary>The first request that has not been sent, or is to be sent again.</summary>
+    /// <summary>The client's first request that the router has yet to send, or must send again, to a master.</summary>
     public Request? NextToSend { get; set; }
 
     public long RequestBytes { get; private set; }

@@ -10,7 +10,7 @@ namespace AkkaKv.Scripting.Libraries;
 /// <summary>The Lua library <c>cjson</c>, which encodes and decodes JSON for scripts.</summary>
 internal static unsafe class JsonLibrary
 {
-    /// <summary>A table whose metatable has this field is encoded as an array.</summary>
+    /// <summary>The name of the metatable field that makes cjson encode a Lua table as a JSON array.</summary>
     public static ReadOnlySpan<byte> ArrayMark => "__is_cjson_array"u8;
 
     /// <summary>Pushes the table of cjson's functions onto the Lua stack.</summary>
@@ -67,7 +67,7 @@ internal static unsafe class JsonLibrary
             throw LuaErrorException.Argument(1, "decode", "expected 1 argument");
         }
 
-        // The string is on the stack, so Lua does not move or free it meanwhile.
+        // The JSON text stays on the Lua stack while it is decoded, so Lua will not move or free it.
         ReadOnlySpan<byte> text = Type(state, 1) == LuaType.String ? ToBytes(state, 1) : new LibraryArguments(state, "decode").Bytes(1);
         new JsonDecoder(state, runtime.Json, text, runtime.Scratch).Push();
         return 1;

@@ -226,7 +226,7 @@ internal ref struct ReplyToLua(nint state, ReadOnlySpan<byte> reply)
         RawSet(state, -3);
     }
 
-    /// <summary>An attribute belongs to the reply after it; scripts do not see it.</summary>
+    /// <summary>Skips a RESP3 attribute, which scripts do not see, and pushes the reply that follows it.</summary>
     private bool SkipAttribute(long count)
     {
         for (long i = 0; i < 2 * count; i++)

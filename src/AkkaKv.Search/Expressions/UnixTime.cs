@@ -17,7 +17,7 @@ internal static class UnixTime
 
     public static long ToSeconds(DateTime time) => (time.Ticks - DateTime.UnixEpoch.Ticks) / TimeSpan.TicksPerSecond;
 
-    /// <summary>The format that a conversion such as <c>%F</c> is short for; empty for any other.</summary>
+    /// <summary>Expands a strftime shorthand, such as <c>%F</c> to <c>%Y-%m-%d</c>. Returns an empty span if the specifier is not a shorthand.</summary>
     public static ReadOnlySpan<byte> Expand(char conversion) => conversion switch
     {
         'c' => "%a %b %e %H:%M:%S %Y"u8,

@@ -1,6 +1,6 @@
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>The counts and sizes of an index, for FT.INFO. In all its strings, a character is one byte.</summary>
+/// <summary>The counts and sizes of a search index, for FT.INFO. Its strings hold raw bytes, one per character.</summary>
 public sealed record IndexStatistics
 {
     /// <summary>Indexed keys, including those that have expired and are not removed yet.</summary>
@@ -12,7 +12,7 @@ public sealed record IndexStatistics
     /// <summary>The number of distinct words and stems in the index.</summary>
     public long Terms { get; init; }
 
-    /// <summary>Pairs of a document and one of its words, stems, tags, numbers or points.</summary>
+    /// <summary>The number of index entries. Each links a document to one of its words, stems, tags, numbers or geographic points.</summary>
     public long Records { get; init; }
 
     /// <summary>All native memory of the index.</summary>

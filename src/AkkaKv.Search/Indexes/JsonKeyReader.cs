@@ -17,7 +17,7 @@ internal sealed class JsonKeyReader(IndexDefinition definition) : IndexedFieldRe
     private readonly JsonPath?[] _paths = [.. definition.Fields.Select(field => Compile(field.Identifier))];
     private readonly JsonPath? _scorePath = Compile(definition.ScoreField);
 
-    // The first value of the field that is being read.
+    // The first JSON value found for the index field that is currently being read.
     private JsonValue _first;
 
     public override DataType KeyType => DataType.Json;

@@ -6,22 +6,20 @@ namespace AkkaKv.Search.Indexes;
 /// <summary>The kinds of terms in the inverted index.</summary>
 internal enum TermKind : byte
 {
-    /// <summary>A word of any text field.</summary>
+    /// <summary>A word that occurs in any of a document's TEXT fields.</summary>
     Word,
 
-    /// <summary>A tag of one field.</summary>
+    /// <summary>A tag value in a particular TAG field.</summary>
     Tag,
 
     /// <summary>A word's stem, if the stem differs from the word.</summary>
     Stem,
 
-    /// <summary>A marker term: a field with INDEXMISSING is absent from the document, or will be once the field expires.</summary>
+    /// <summary>A special term that lists the documents in which a field declared with INDEXMISSING is absent, or will be absent once the field expires.</summary>
     Missing,
 }
 
-/// <summary>
-/// The name of a term: its kind, its field's number (0 for words and stems), and its text. So the tags of a field are neighbours in the order of names.
-/// </summary>
+/// <summary>Encodes a term of the inverted index as bytes: its kind, its field's number (0 for words and stems), then its text. This layout makes all tags of one field sort next to each other.</summary>
 internal static class TermName
 {
     public const int HeadLength = 3;

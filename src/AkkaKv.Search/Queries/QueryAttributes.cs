@@ -4,7 +4,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Queries;
 
-/// <summary>An attribute of a clause, or an option inside a KNN clause.</summary>
+/// <summary>A name and value in a search query: an attribute such as <c>$weight: 2</c>, or an option inside a KNN clause.</summary>
 /// <param name="Name">The attribute's name as the query spells it, without the dollar sign.</param>
 /// <param name="Value">The attribute's value, with any parameter substituted.</param>
 internal readonly record struct QueryAttribute(string Name, byte[] Value)
@@ -42,7 +42,7 @@ internal static class QueryAttributes
         return attributes;
     }
 
-    /// <summary>Parses an attribute list and applies it to the preceding query node.</summary>
+    /// <summary>Parses an attribute list such as <c>=>{$weight: 2}</c>, and applies it to the search query clause that precedes it.</summary>
     public static QueryNode? Apply(QueryReader reader, QueryNode? node, VectorClauses vectors)
     {
         foreach (QueryAttribute attribute in Read(reader))
@@ -67,7 +67,7 @@ internal static class QueryAttributes
     /// <summary>The error for an attribute that its clause does not have.</summary>
     public static SearchException Unknown(QueryAttribute attribute) => new($"Invalid attribute {attribute.Name}");
 
-    // Applies slop and word order to a node; they matter only among several words. A slop of -1 means the whole query's slop.
+    // Applies $slop and $inorder to a search query clause. They affect only a clause of several words. A slop of -1 means the whole query's slop.
     private static QueryNode WithPositions(QueryReader reader, QueryNode node, int? slop, bool? isInOrder) =>
         node is AndNode words && !reader.Index.NoOffsets
             ? words with { Slop = slop >= 0 ? slop : words.Slop, IsInOrder = (isInOrder ?? words.IsInOrder) || reader.Options.IsInOrder }

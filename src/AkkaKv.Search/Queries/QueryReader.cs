@@ -74,7 +74,7 @@ internal sealed class QueryReader
     /// <summary>Whether the next token is this word, in any case.</summary>
     public bool IsAt(string word) => Next.Kind == TokenKind.Word && Ascii.EqualsIgnoreCase(Next.Text.Span, word);
 
-    /// <summary>Whether the next tokens are <c>=></c> and the given bracket.</summary>
+    /// <summary>Whether the search query continues with <c>=></c> followed by the given opening bracket.</summary>
     public bool IsAtArrow(char bracket) => Next.Kind == TokenKind.Arrow && Ahead.Next().Sign == bracket;
 
     /// <summary>The text of a token with its escapes, or the value of the parameter that it names.</summary>
@@ -97,7 +97,7 @@ internal sealed class QueryReader
         : Options.Parameters.TryGetValue(Encoding.Latin1.GetString(token.Text.Span), out byte[]? value) ? value
         : throw new SearchException($"No such parameter `{SearchErrors.Show(token.Text.Span)}`");
 
-    /// <summary>Reads a number or a parameter that has one, after any minus signs.</summary>
+    /// <summary>Reads a number in a search query: a literal or a <c>$parameter</c> with a numeric value, optionally preceded by minus signs.</summary>
     /// <param name="isExclusive">Whether the parameter's value starts with an opening parenthesis, which makes a bound of a numeric range exclusive.</param>
     public double TakeNumber(out bool isExclusive)
     {
@@ -140,7 +140,7 @@ internal sealed class QueryReader
             : (_fieldsByName ??= Index.Fields.ToDictionary(field => field.Name)).GetValueOrDefault(name);
     }
 
-    /// <summary>Counts one more part of the query against its limit.</summary>
+    /// <summary>Counts one more part of a search query, such as a clause or an attribute, and fails the query if it has too many.</summary>
     public void CountPart()
     {
         if (++_parts > QueryLimits.PartsMax)

@@ -16,7 +16,7 @@ internal enum TokenKind
     /// <summary>From dialect 2: text between a pair of double or single quotes.</summary>
     Quoted,
 
-    /// <summary>A prefix, a suffix, an infix or a wildcard.</summary>
+    /// <summary>A search term that matches by prefix, suffix, infix or wildcard, such as <c>hel*</c>.</summary>
     Pattern,
 
     /// <summary>From dialect 2: <c>==</c>, <c>!=</c>, <c>&lt;</c>, <c>&lt;=</c>, <c>&gt;</c> or <c>&gt;=</c> after a field.</summary>
@@ -39,7 +39,7 @@ internal readonly record struct QueryToken(TokenKind Kind, int Offset, ReadOnlyM
     /// <summary>Whether the text is the name of a parameter, which is so in <c>$name</c> and in patterns such as <c>$name*</c>.</summary>
     public bool NamesParameter { get; init; }
 
-    /// <summary>Whether the token stands for one literal value.</summary>
+    /// <summary>Whether the query token is a single value: a word, a number, a parameter or a quoted string.</summary>
     public bool IsValue => Kind is TokenKind.Word or TokenKind.Number or TokenKind.Parameter or TokenKind.Quoted;
 
     /// <summary>The character of a punctuation token; zero for other tokens.</summary>

@@ -3,10 +3,10 @@ using System.Text;
 
 namespace AkkaKv.Search.Schema;
 
-/// <summary>Writes a definition as the request that creates it.</summary>
+/// <summary>Converts a search index's definition into the FT.CREATE command that creates it.</summary>
 public static class DefinitionWriter
 {
-    /// <summary>A whole FT.CREATE that parses to the same definition. Equal definitions give equal requests.</summary>
+    /// <summary>Builds the complete FT.CREATE command that recreates an index definition. Equal definitions produce identical commands.</summary>
     public static byte[][] ToArguments(IndexDefinition index)
     {
         List<string> words = ["FT.CREATE", index.Name, "ON", SchemaKeywords.Of(index.On), "PREFIX", Text(index.Prefixes.Count), .. index.Prefixes];

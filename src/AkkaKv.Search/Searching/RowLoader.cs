@@ -16,9 +16,7 @@ internal sealed class RowLoader(SearchPlan plan, SearchIndex index, long nowMs, 
     private readonly List<(byte[] Name, byte[]? Value)> _fields = [];
     private readonly ArrayBufferWriter<byte> _packed = new();
 
-    /// <summary>
-    /// Reads a match's sort values, which are valid until the next step. Distances, numbers and SORTABLE fields come from the index, other fields from the key.
-    /// </summary>
+    /// <summary>Reads the values by which a matching document is sorted; they are valid only until the search continues. Distances, numbers and SORTABLE fields come from the index, and other fields from the stored hash or JSON value.</summary>
     public ResultSortKey RankOf(Match match)
     {
         var rank = new ResultSortKey
@@ -50,7 +48,7 @@ internal sealed class RowLoader(SearchPlan plan, SearchIndex index, long nowMs, 
         return value.Kind == FieldValueKind.Null ? rank : rank with { Kind = value.Kind, Number = value.Number, Text = value.Text };
     }
 
-    /// <summary>Gives a row its fields and its sort key. False if its key is gone.</summary>
+    /// <summary>Loads the returned fields and the sort key of a search result row. Returns false if the document's Redis key no longer exists.</summary>
     public bool TryLoad(ResultRow row, Match match)
     {
         if (plan.WithContent)
@@ -150,7 +148,7 @@ internal sealed class RowLoader(SearchPlan plan, SearchIndex index, long nowMs, 
             return [(byte)'$', .. row.Text.Span];
         }
 
-        // Without SORTABLE, Redis takes the sort key from the returned fields, in which a whole hash has its numbers as text.
+        // Match Redis: for a field that is not SORTABLE, it takes the sort key from the returned fields. When the whole hash is returned, a numeric sort key is therefore sent as text.
         if (plan is { WithContent: true, ReturnsDocument: true, Definition.On: DocumentType.Hash, SortBy.Source: { Field.IsSortable: false } source }
             && IndexOfField(source.Identifier, _fields.Count) is >= 0 and int position && source.Field.Name == source.Field.Identifier)
         {

@@ -28,7 +28,7 @@ public sealed class DeclaredVoters : IVoters
     /// <summary>The number of sentinels that are configured as voters.</summary>
     public int Count => _ids.Count;
 
-    /// <summary>The smallest number of votes that no second candidate can reach in the same epoch.</summary>
+    /// <summary>The number of votes that make a majority of the voters. Two candidates cannot both get this many in one epoch.</summary>
     public int Majority => (_ids.Count / 2) + 1;
 
     /// <inheritdoc/>

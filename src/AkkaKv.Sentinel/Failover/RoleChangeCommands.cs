@@ -10,7 +10,7 @@ internal static class RoleChangeCommands
 {
     public static void BecomeMaster(InstanceLink link) => Send(link, "NO", "ONE", disconnects: true);
 
-    /// <summary>Confirms a node that is already the master, without disconnecting the clients that have found it.</summary>
+    /// <summary>Sends SLAVEOF NO ONE to a node that is already the master. Its clients are not disconnected, because they are connected to the right node.</summary>
     public static void RemainMaster(InstanceLink link) => Send(link, "NO", "ONE", disconnects: false);
 
     public static void Follow(InstanceLink link, HostPort master) =>
@@ -28,7 +28,7 @@ internal static class RoleChangeCommands
         "TIMEOUT",
         pauseMaxMs.ToString(System.Globalization.CultureInfo.InvariantCulture));
 
-    /// <summary>Disconnects clients so that they look up the master again. A master that handed over its role itself still has them.</summary>
+    /// <summary>Disconnects an instance's clients, so that they look up the master again. This is also needed after a master has handed over its role with FAILOVER, which leaves its clients connected.</summary>
     public static void DisconnectClients(InstanceLink link)
     {
         link.Send(SentCommandPurpose.Discard, "CLIENT", "KILL", "TYPE", "normal");

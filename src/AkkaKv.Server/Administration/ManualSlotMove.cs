@@ -25,7 +25,7 @@ internal sealed class ManualSlotMove(AdminSession session)
             return;
         }
 
-        // Cancel an earlier drain, or the shard would give the slots away again.
+        // A target shard without hash slots may have been drained with CLUSTER LEAVE. Turn that off, or the shard would give the new slots away again.
         if (target.SlotCount == 0)
         {
             await session.CallAsync(target.Address, "CLUSTER", "LEAVE", "OFF").ConfigureAwait(false);
@@ -52,7 +52,7 @@ internal sealed class ManualSlotMove(AdminSession session)
         RespValue? own = null;
         bool isOver = await session.FollowAsync(async () =>
         {
-            // While this move is queued, show the progress of the one before it.
+            // While the requested slot move is still queued, show the progress of the move ahead of it.
             RespValue moves = await MovesAsync().ConfigureAwait(false);
             own = moves.Items.FirstOrDefault(move => !earlier.Contains(move.Field("name")) && move.Field("slot_ranges") == ranges);
             return own?.Field("state") is "success" or "failed" or "cancelled" ? null : Progress(moves[0]);

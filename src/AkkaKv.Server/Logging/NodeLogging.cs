@@ -46,10 +46,7 @@ internal static class NodeLogging
         }
     }
 
-    /// <summary>
-    /// Builds the factory by hand: the container of <see cref="LoggerFactory.Create"/> would take a tenth of a node's start time. Only the process's own lines
-    /// are filtered here; actors filter theirs at the source, so that CONFIG SET loglevel can change the level.
-    /// </summary>
+    /// <summary>Builds the logger factory without <see cref="LoggerFactory.Create"/>, whose dependency injection container would take a tenth of a node's start time. The factory filters only the process's own log lines; actors filter theirs before logging, so that CONFIG SET loglevel can change the level.</summary>
     private static LoggerFactory Create(LogLevel level, ILoggerProvider provider)
     {
         var filter = new LoggerFilterOptions { MinLevel = LogLevel.Debug, Rules = { new LoggerFilterRule(null, ProcessCategory, level, null) } };

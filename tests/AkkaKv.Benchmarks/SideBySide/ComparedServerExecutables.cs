@@ -12,7 +12,7 @@ internal static class ComparedServerExecutables
     /// <summary>The INFO field that identifies each product. Valkey and Garnet also report redis_version, so that field comes last.</summary>
     private static readonly (string Name, string Field)[] Products = [("Valkey", "valkey_version"), ("Garnet", "garnet_version"), ("Redis", "redis_version")];
 
-    /// <summary>Redis 8.8 where it is installed, and otherwise the system's.</summary>
+    /// <summary>The Redis executable to compare with: Redis 8.8 if it is installed, otherwise the system's redis-server.</summary>
     public static string Redis { get; } = Find($"redis-server{RedisSuffix}") is null ? "redis-server" : $"redis-server{RedisSuffix}";
 
     /// <summary>The full path of a program that is given by a path or is on the PATH, or null.</summary>

@@ -66,7 +66,7 @@ internal sealed class CopySourceWriteLoad : IDisposable
             }
             catch (Exception e) when (e is IOException or SocketException or OperationCanceledException or TimeoutException)
             {
-                // The node was killed, promoted or paused.
+                // Ignore the connection error: the test has killed, promoted or paused the node.
             }
         }
     }

@@ -10,7 +10,7 @@ namespace AkkaKv.EndToEnd.Tests.CommandLine;
 /// </summary>
 public sealed class RedisDirectivesTests : IDisposable
 {
-    /// <summary>An invalid last line. A server that fails on it has accepted the line before.</summary>
+    /// <summary>An invalid directive that ends each test redis.conf. If a server's error is about this line, it has accepted the line under test.</summary>
     private const string Stop = "stop-here 1";
 
     /// <summary>Parameters that depend on the machine's files, or whose differences docs/compatibility.md lists.</summary>
@@ -20,9 +20,7 @@ public sealed class RedisDirectivesTests : IDisposable
         "tls-protocols", "tls-session-caching", "tls-key-file-pass", "tls-client-key-file-pass", "activedefrag", "oom-score-adj-values",
     ];
 
-    /// <summary>
-    /// Parameter values that are not compared: useless ones that only one server rejects, and words whose letters are keyspace event classes of Redis 8.
-    /// </summary>
+    /// <summary>The redis.conf lines that are not compared with redis-server 7.0: useless values that only one server rejects, and notify-keyspace-events values that happen to be valid flags in Redis 8.</summary>
     private static readonly HashSet<string> Odd =
     [
         "dbfilename \"\"", "tls-replication yes", "notify-keyspace-events local", "notify-keyspace-events no",
@@ -66,7 +64,7 @@ public sealed class RedisDirectivesTests : IDisposable
             .SelectMany(parameter => DirectiveValues.Usual.Select(value => $"{parameter.Name} {value}")).Where(line => !Odd.Contains(line)).Concat(Special);
         var files = lines.Select((line, number) => (Line: line, Path: _directory.Write($"{number}.conf", $"{line}\n{Stop}\n"))).ToList();
 
-        // A shell starts thousands of processes in a fraction of the time that .NET needs.
+        // Start the thousands of redis-server processes from a shell, which is many times faster than starting them from .NET.
         using var shell = TestProcess.Start("sh", "-c", """for file in "$0"/*.conf; do redis-server "$file" >"$file.said" 2>&1; done""", _directory.FullName);
         await shell.EndAsync(TimeSpan.FromMinutes(5));
         foreach (var (line, file) in files)
@@ -93,7 +91,7 @@ public sealed class RedisDirectivesTests : IDisposable
             return reason;
         }
 
-        // Only the deliberately invalid last line was rejected, so the resulting settings must also be valid.
+        // The translation of the redis.conf rejected only its deliberately invalid last line. Check that the settings from the other lines also load.
         LoadedConfiguration loaded = ConfigurationLoader.Load(SystemDisk.Instance, settings.Defaults, settings.Layer, new Dictionary<string, string>());
         return loaded.Problems is [var problem, ..] ? problem : reason;
     }

@@ -76,7 +76,7 @@ public sealed class ParameterRoundTripTests : IDisposable
     [InlineData(false)]
     public async Task A_node_starts_with_the_extreme_values_that_it_was_given_and_kept(bool largest)
     {
-        // Parameters that lock this test out, load files or make the node a replica have their own tests.
+        // Skip the parameters that would lock this test's client out, load files or make the node a replica. They have their own tests.
         string[] others = ["requirepass", "maxclients", "tcp-keepalive", "dir", "dbfilename", "masterauth", "masteruser", "appendonly", "maxmemory-clients"];
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
         var kept = new Dictionary<string, string>();

@@ -12,7 +12,7 @@ internal static class AlertRules
 
     public static string CasesFile { get; } = Path.Combine(Project, "Operations", "alert-cases.yaml");
 
-    /// <summary>The text of each rule from its name on, without comments.</summary>
+    /// <summary>Reads the Prometheus alert rules file, and returns each rule's text, starting at its name and with comments removed.</summary>
     public static string[] Read() => Regex.Replace(File.ReadAllText(RulesFile), "#.*", "").Split("- alert: ")[1..];
 
     /// <summary>The metrics that a Prometheus alert rule reads, each with its label selector.</summary>

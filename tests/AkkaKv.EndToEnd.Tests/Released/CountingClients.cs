@@ -4,9 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Released;
 
-/// <summary>
-/// Plain clients of a router that increment counters all over the slots. They never repeat a request, and note every reply that is not the next number.
-/// </summary>
+/// <summary>Clients that increment counters in many hash slots through a router. They never retry a request, and record every reply that is not the counter's expected next value.</summary>
 internal sealed class CountingClients : IAsyncDisposable
 {
     private const int ClientCount = 4;

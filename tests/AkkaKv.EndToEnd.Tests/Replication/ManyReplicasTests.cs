@@ -89,7 +89,7 @@ public sealed class ManyReplicasTests
             longest = took > longest ? took : longest;
         }
 
-        // Allow seconds for a busy machine. A client that waited for the replica would wait for its timeout of a minute.
+        // Allow a few seconds per write, for a busy machine. If the frozen replica delayed a write, the delay would be the replica's full timeout of a minute.
         Assert.InRange(longest.TotalSeconds, 0, 5);
         await Eventually.TrueAsync("the one that stands still is dropped", async () => await master.InfoAsync("replication", "connected_slaves") == "1");
         Assert.InRange(long.Parse((await master.InfoAsync("memory", "mem_total_replication_buffers"))!), 0, 12_000_000);

@@ -30,7 +30,7 @@ internal static class ServerExtensions
     public static Task WaitLinkAsync(this IServer replica) => Eventually.TrueAsync(
         $"the link of replica {replica.Port}", async () => await replica.InfoAsync("replication", "master_link_status") == "up");
 
-    /// <summary>Waits until two servers have the same history and offset, then compares every key of every database.</summary>
+    /// <summary>Waits until two servers have the same replication id and offset, then compares every key of every database.</summary>
     public static async Task AssertSameAsync(IServer master, IServer replica)
     {
         await Eventually.TrueAsync($"{replica.Port} has what {master.Port} has", async () =>

@@ -235,7 +235,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
     private RestoreReport RestoreFiles(RestoreOptions options, params string[] paths) =>
         Run((loop, stop) => RestoreJob.FromFilesAsync(loop, paths, AccessTo(World), options, new JobProgress(), stop));
 
-    /// <summary>Copies a fresh dump of the server to the tool's disk.</summary>
+    /// <summary>Runs SAVE on the server, and copies the resulting RDB file to the disk of the simulated backup tool.</summary>
     private string Save(string path, Func<byte[], byte[]>? change = null)
     {
         Do(World, "SAVE");

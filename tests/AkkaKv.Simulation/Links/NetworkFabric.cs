@@ -99,7 +99,7 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
         }
     }
 
-    /// <summary>Calls back some time after the next change that may have unblocked a link.</summary>
+    /// <summary>Calls <paramref name="retry"/> some time after the next change to the simulated network that may let blocked packets through.</summary>
     public void RetryLater(Action retry) => _blocked.Add(retry);
 
     public void Listen(string host, int port, Action<SimulatedTcpEndpoint> accepted) => _listeners.Add((host, port), accepted);

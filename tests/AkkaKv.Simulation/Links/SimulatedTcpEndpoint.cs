@@ -19,7 +19,7 @@ internal sealed class SimulatedTcpEndpoint
     private SimulatedTcpEndpoint(NetworkFabric fabric, string host, int port, int servicePort) =>
         (_fabric, Host, Port, _servicePort) = (fabric, host, port, servicePort);
 
-    /// <summary>Bytes, the end of the stream or a reset have arrived, or there is room to send again.</summary>
+    /// <summary>Raised when data, the end of the stream or a reset arrives at this end of the TCP connection, or when there is room to send again.</summary>
     public event Action? Changed;
 
     public string Host { get; }
@@ -32,7 +32,7 @@ internal sealed class SimulatedTcpEndpoint
 
     public bool IsReset { get; private set; }
 
-    /// <summary>The peer has closed, though what it sent before may not have been read yet.</summary>
+    /// <summary>Whether the peer has closed the TCP connection. Data that it sent earlier may still be unread.</summary>
     public bool HasPeerEnded { get; private set; }
 
     public int UnreadBytes { get; private set; }
@@ -114,7 +114,7 @@ internal sealed class SimulatedTcpEndpoint
         Release();
     }
 
-    /// <summary>Ends the stream to the peer, and goes on receiving.</summary>
+    /// <summary>Half-closes the TCP connection: the peer sees the end of the stream, but this end can still receive.</summary>
     public void ShutDownSending()
     {
         if (!IsClosed && !IsReset)
@@ -130,7 +130,7 @@ internal sealed class SimulatedTcpEndpoint
         PlanProbe();
     }
 
-    /// <summary>The machine has lost power. The peer finds out only by keepalive, or if it sends something after the machine is back.</summary>
+    /// <summary>Simulates a power loss on this end's machine. The peer notices only through TCP keepalive, or by sending something after the machine has restarted.</summary>
     public void Vanish()
     {
         _sent.Clear();
@@ -161,9 +161,7 @@ internal sealed class SimulatedTcpEndpoint
     /// <summary>Delays everything that this end of the TCP connection sends, for a while.</summary>
     public void Stall(long durationUs) => _stalledUntilUs = _fabric.Queue.NowUs + durationUs;
 
-    /// <summary>
-    /// Schedules a TCP keepalive probe. A machine that is back answers the first probe with a reset. Otherwise the kernel gives up after another period.
-    /// </summary>
+    /// <summary>Simulates TCP keepalive towards a peer whose machine lost power. If the machine is reachable again, it answers the first probe with a reset; otherwise the connection is reset after one more keepalive period.</summary>
     private void PlanProbe()
     {
         if (_keepaliveUs > 0 && Peer._hasVanished && !IsClosed)

@@ -18,7 +18,7 @@ internal sealed class MoveMemoryChecker(ClusterSimulation world)
     /// </summary>
     private const long ToleranceBytes = 40 << 20;
 
-    /// <summary>The connections on which a peer has reported that it is full and evicts nothing.</summary>
+    /// <summary>The connections whose peer has reported in INFO that it has reached maxmemory and has the noeviction policy.</summary>
     private readonly HashSet<SimulatedTcpEndpoint> _toFullNodes = [];
 
     public static void Watch(ClusterSimulation world)
@@ -40,7 +40,7 @@ internal sealed class MoveMemoryChecker(ClusterSimulation world)
             && Number("used_memory") - Number("mem_not_counted_for_evict") >= limit;
     }
 
-    /// <summary>Checks the bound on a slot move's buffer. Faults set <c>maxmemory</c> only to a few megabytes, where the bound is at its floor.</summary>
+    /// <summary>Checks that a slot move buffers no more than its limit, which depends on <c>maxmemory</c>. Injected faults only ever set <c>maxmemory</c> to a few megabytes, which gives the minimum limit.</summary>
     private void CheckBuffer(WatchedMove move)
     {
         var memoryBytes = world.Options.MaxMemoryBytes > 0 ? world.Options.MaxMemoryBytes : SimulatedProcessFacts.MachineMemoryBytes;
@@ -51,15 +51,12 @@ internal sealed class MoveMemoryChecker(ClusterSimulation world)
         }
     }
 
-    /// <summary>
-    /// Detects keys that are copied to a full target. Only keys that have always existed count, because the slots may have been empty when the source checked
-    /// the target's free memory.
-    /// </summary>
+    /// <summary>Fails the simulation if a slot move copies keys to a target that reported full memory. Only keys that have existed from the start count, because the moved slots may otherwise have been empty when the source checked the target's free memory.</summary>
     private void OnSent(SimulatedTcpEndpoint end, ReadOnlySpan<byte> bytes)
     {
         if (end.Port == Topology.DataPort)
         {
-            // An INFO reply that was sent in several parts is not detected.
+            // Look for an INFO reply that reports full memory. This check misses a reply that is split over several sends.
             if (bytes.IndexOf("# Memory\r\n"u8) is >= 0 and var start && bytes[start..].IndexOf("# Keyspace\r\n"u8) is >= 0 and var length
                 && IsFull(new NodeInfo(Encoding.ASCII.GetString(bytes.Slice(start, length)), world.Queue.NowMs)))
             {

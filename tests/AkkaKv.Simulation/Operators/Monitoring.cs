@@ -49,7 +49,7 @@ internal sealed class Monitoring(ClusterSimulation world)
     /// <summary>The masters that are currently serving clients.</summary>
     public IEnumerable<Host> Masters => world.DataHosts.Where(host => InfoOf(host) is { IsMaster: true, IsAtWork: true });
 
-    /// <summary>The shards that have slots, by the map that a sentinel sent last, and no master that serves.</summary>
+    /// <summary>The shards that own hash slots, according to the latest slot map sent by a sentinel, but have no master that is serving clients.</summary>
     public IEnumerable<string> UnservedShards =>
         _map?.Shards.Where(shard => _map.RangesOf(shard).Count > 0 && !Masters.Any(master => _shardNames.GetValueOrDefault(master.Address) == shard)) ?? [];
 
@@ -59,7 +59,7 @@ internal sealed class Monitoring(ClusterSimulation world)
     /// <summary>Whether a data node waits for the sentinels to give it a shard. Such a node calls itself a master, and needs no lease.</summary>
     public bool IsSpare(Host node) => world.Options.Layout == Layout.FoundShards && InfoOf(node) is { IsMaster: true } info && info["write_lease"] == "";
 
-    /// <summary>The data nodes that replicate the same data as this one, as far as is known; itself included.</summary>
+    /// <summary>The data nodes that are known to be in the same shard as the given node, including that node.</summary>
     public List<Host> ShardOf(Host node)
     {
         if (world.Options.Layout != Layout.FoundShards)

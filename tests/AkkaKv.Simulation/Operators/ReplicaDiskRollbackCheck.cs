@@ -14,13 +14,13 @@ internal sealed partial class ReplicaDiskRollbackCheck(ClusterSimulation world, 
 {
     private const long ReturnMaxMs = 20_000;
 
-    /// <summary>Time for the other members to receive the writes that only the master and this replica have.</summary>
+    /// <summary>How long the replica stays down. It gives the other quorum members time to receive the writes that only the master and that replica had.</summary>
     private const long DowntimeMs = 2_000;
 
     private long? _vouchedOffset;
     private bool _isWarned;
 
-    /// <summary>Runs in a healthy cluster, until the replica has caught up.</summary>
+    /// <summary>Rolls one replica back to an older copy of its disk and checks the outcome. Call it on a healthy cluster; it runs the simulation until the replica has caught up.</summary>
     public static void Check(FaultContext scene)
     {
         var world = scene.World;
@@ -81,7 +81,7 @@ internal sealed partial class ReplicaDiskRollbackCheck(ClusterSimulation world, 
             ? long.Parse(listed.Groups[1].Value, CultureInfo.InvariantCulture)
             : null;
 
-    /// <summary>Waits until the replica follows the master again, and the master has been asked since.</summary>
+    /// <summary>Waits until the replica follows the master again, and then until the master's INFO has been polled once more.</summary>
     private bool AwaitReturn()
     {
         if (!world.RunUntil(() => world.Monitoring.InfoOf(replica) is { IsAtWork: true } info && info.MasterHost == master.Address, ReturnMaxMs))

@@ -19,7 +19,7 @@ internal sealed class ClusterDisturbances(ClusterSimulation world)
         Repeat(pauseMs, upheaval);
     });
 
-    /// <summary>Moves one of the slots that sessions use to another master.</summary>
+    /// <summary>Moves one of the hash slots that the test's client sessions use to another master.</summary>
     public void MoveSlot()
     {
         int slot = KeySlot.Of(System.Text.Encoding.ASCII.GetBytes(world.Random.Pick(SessionGenerator.Tags)));
@@ -39,7 +39,7 @@ internal sealed class ClusterDisturbances(ClusterSimulation world)
 
     public void HandOver() => WithMaster(master => world.Cli.Order(master, ["FAILOVER"]));
 
-    /// <summary>Takes all slots from a master, or lets the one that was drained have its share again.</summary>
+    /// <summary>Alternates between draining all hash slots from a master (CLUSTER LEAVE ON) and letting that master receive slots again (CLUSTER LEAVE OFF).</summary>
     public void DrainOrRefill()
     {
         if (_drained is { } drained)

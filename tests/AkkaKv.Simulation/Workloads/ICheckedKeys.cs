@@ -1,6 +1,6 @@
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>Keys with a checker that knows what they may hold.</summary>
+/// <summary>A set of workload keys, with a checker that knows which values they may legally have.</summary>
 internal interface ICheckedKeys
 {
     IReadOnlyList<string> Keys { get; }
@@ -11,6 +11,6 @@ internal interface ICheckedKeys
     /// <summary>Checks one of <see cref="FinalReads"/> that was executed after all clients had stopped.</summary>
     void CheckFinal(RequestResult answer);
 
-    /// <summary>Whether a SCAN that began after the final reads may list the key, or may leave it out.</summary>
+    /// <summary>Whether it is correct for a SCAN, run after the workload's final reads, to list the key or to omit it, as <paramref name="isListed"/> says.</summary>
     bool AllowsScan(string key, bool isListed) => true;
 }

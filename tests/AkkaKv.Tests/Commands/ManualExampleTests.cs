@@ -31,7 +31,7 @@ public sealed class ManualExampleTests
         _ => reply.Text,
     };
 
-    /// <summary>Splits at blanks, except between single quotes.</summary>
+    /// <summary>Splits a command line into words at spaces, except inside single quotes.</summary>
     private static string[] Words(string line) =>
         [.. line.Split('\'').SelectMany((part, index) => index % 2 == 1 ? [part] : part.Split(' ', StringSplitOptions.RemoveEmptyEntries))];
 }

@@ -3,7 +3,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Fencing;
 
-/// <summary>Which epochs a sentinel gives to the masters of a shard with a quorum.</summary>
+/// <summary>Tests the rules by which a sentinel grants epoch numbers to the successive masters of a shard with a quorum.</summary>
 public sealed class MasterEpochTests
 {
     [Fact]

@@ -59,7 +59,7 @@ public class WriteLeaseTests
 
         Assert.True(_lease.HeldUntil < 5);
 
-        // The master requests its lease again at once, and so learns of a slot map that was made meanwhile.
+        // The master requests its lease again at once, so that it learns of any slot map created since its first request.
         Assert.Equal(6, _lease.Ask(6)!.AskedAt);
         _lease.OnGrant(new LeaseGrant("mymaster", "run", 1, 6, "s1", 1_000, 2) { SlotMap = 5 }, 8);
         Assert.True(_lease.HeldUntil < 8);

@@ -223,7 +223,7 @@ internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
         Assert.Equal(value.ExpireAtMs, entry.ExpireAtMs);
     }
 
-    // Some keys are too long for the one-byte length of a short key.
+    // Picks a random key. Some keys are deliberately so long that their length does not fit in the single byte used for short keys.
     private string RandomKey()
     {
         var number = _random.Next(keyCount);

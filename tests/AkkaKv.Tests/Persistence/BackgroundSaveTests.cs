@@ -13,10 +13,7 @@ public sealed class BackgroundSaveTests
 {
     private const int Saves = 50;
 
-    /// <summary>
-    /// Regression test: the disk fails while the keyspace is still producing pieces. The save then finishes twice, and must not free its snapshot twice, which
-    /// sometimes crashed the node.
-    /// </summary>
+    /// <summary>Regression test: the disk fails while the keyspace is still serialising the snapshot. The save then reports its end twice, and must not free the snapshot twice, which sometimes crashed the node.</summary>
     [Fact]
     public async Task Saves_whose_file_cannot_be_written_say_why_and_harm_nothing()
     {
@@ -42,7 +39,7 @@ public sealed class BackgroundSaveTests
             {
                 if (_store.TryBeginSnapshot(inParts: true) is not { } snapshot)
                 {
-                    // The earlier saves are still finishing.
+                    // No snapshot can start while the earlier saves are still finishing, so try again.
                     Self.Tell("begin");
                     return;
                 }

@@ -5,7 +5,7 @@ namespace AkkaKv.Tests.Persistence;
 /// <summary>An RDB sink that counts the records and stores nothing.</summary>
 internal sealed class CountingSink : IRdbSink
 {
-    /// <summary>The number of keys, elements and other records.</summary>
+    /// <summary>The number of RDB records read, such as keys, collection elements and auxiliary fields.</summary>
     public long Count { get; private set; }
 
     public void OnAux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) => Count++;

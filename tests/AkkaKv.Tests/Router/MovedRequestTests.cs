@@ -2,7 +2,7 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>The slot of hello has moved from the first shard to the second, and the router hears of it after the masters.</summary>
+/// <summary>Tests requests during a slot move: the hash slot of the key "hello" moves from the first shard to the second, and the router learns of it later than the masters do.</summary>
 public sealed class MovedRequestTests : RouterTest
 {
     public MovedRequestTests()

@@ -3,7 +3,7 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>Three shards answer as one server.</summary>
+/// <summary>Tests that a router in front of three shards replies as a single server would.</summary>
 public sealed class SeveralShardsTests() : RouterTest(shards: 3)
 {
     [Theory]

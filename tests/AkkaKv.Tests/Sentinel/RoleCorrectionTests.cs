@@ -4,7 +4,7 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>A sentinel that is cut off from its peers knows a master that may have been replaced: it must not undo what they have decided.</summary>
+/// <summary>Tests that a sentinel cut off from its peers does not undo their failover. The master that it knows may have been replaced in the meantime.</summary>
 public sealed class RoleCorrectionTests
 {
     private const string Converted = "+convert-to-slave slave 127.0.0.1:7002 127.0.0.1 7002 @ mymaster 127.0.0.1 7001";
@@ -27,7 +27,7 @@ public sealed class RoleCorrectionTests
         Assert.Contains(Converted, _probe.Events);
     }
 
-    /// <summary>Lets time pass. Both instances answer every request, and the given peer reports the same configuration as this sentinel.</summary>
+    /// <summary>Advances the simulated time. The master and the replica answer every request, and the peer sentinel named by <paramref name="heard"/>, if any, reports the same configuration as this sentinel.</summary>
     private void Pass(long durationMs, string? heard = null)
     {
         for (long passed = 0; passed < durationMs; passed += 50)

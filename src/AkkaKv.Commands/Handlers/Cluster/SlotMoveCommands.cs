@@ -48,7 +48,7 @@ internal static class SlotMoveCommands
             return;
         }
 
-        // Valkey also lists the moves that have not begun, and valkey-cli gives up if its own is missing.
+        // Include slot moves that have not begun yet, as Valkey does. valkey-cli gives up if the move that it requested is not listed.
         IReadOnlyList<SlotMoveReport>? waiting = context.Settings.RepliesAsRedis8 ? context.Engine.Server.SlotTasks?.GetWaitingMoves() : null;
         IReadOnlyList<SlotMoveReport> reports = [.. waiting ?? [], .. context.Engine.Server.GetSlotMoves()];
         ReplyWriter reply = context.Reply;
@@ -163,7 +163,7 @@ internal static class SlotMoveCommands
             return;
         }
 
-        // Without a lease the slot map may be stale, and the keys may belong to an import.
+        // Refuse unless this node is a master with a valid lease. Otherwise its slot map may be stale, and keys that seem to belong to other shards may be part of a slot import.
         if (context.Engine.Replication.IsReplica || context.Engine.Replication.IsFenced)
         {
             context.Reply.Error("ERR Only a master that holds its lease can remove stray keys. Run this command on the shard's current master"u8);

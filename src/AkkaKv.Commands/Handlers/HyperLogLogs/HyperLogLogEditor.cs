@@ -39,7 +39,7 @@ internal ref struct HyperLogLogEditor
         return new HyperLogLogEditor(context, key, value);
     }
 
-    /// <summary>Raises a register to at least <paramref name="value"/>; a sparse value becomes dense where Redis's would.</summary>
+    /// <summary>Raises a HyperLogLog register to at least <paramref name="value"/>. The sparse encoding is converted to the dense one in the same cases as in Redis.</summary>
     public RegisterUpdateResult Raise(int register, byte value)
     {
         if (HyperLogLogFormat.IsDense(_buffer))
@@ -102,10 +102,10 @@ internal ref struct HyperLogLogEditor
         return true;
     }
 
-    /// <summary>Invalidates the cached estimate.</summary>
+    /// <summary>Invalidates the HyperLogLog's cached cardinality estimate.</summary>
     public readonly void MarkStale() => HyperLogLogFormat.MarkStale(_buffer);
 
-    /// <summary>Trims the value to its final length. Must always be called, even after a failure.</summary>
+    /// <summary>Trims the spare bytes from the end of the HyperLogLog. Must always be called after editing, even after a failure.</summary>
     public void Complete()
     {
         if (_buffer.Length != _length)
@@ -115,7 +115,7 @@ internal ref struct HyperLogLogEditor
     }
 }
 
-/// <summary>The result of raising a register.</summary>
+/// <summary>The result of trying to raise a HyperLogLog register to a new value.</summary>
 internal enum RegisterUpdateResult
 {
     /// <summary>The HyperLogLog register already had at least the new value, and was not changed.</summary>
@@ -124,6 +124,6 @@ internal enum RegisterUpdateResult
     /// <summary>The HyperLogLog register was raised to the new value.</summary>
     Raised,
 
-    /// <summary>The value is corrupt and was not changed.</summary>
+    /// <summary>The HyperLogLog is corrupt and was not changed.</summary>
     Damaged,
 }

@@ -1,7 +1,7 @@
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
 /// <summary>
-/// One run of equal registers in the sparse form.
+/// One run of equal registers in the sparse HyperLogLog encoding.
 /// <code>
 /// 00xxxxxx           ZERO:  x+1 registers (1 to 64) of value 0
 /// 01xxxxxx yyyyyyyy  XZERO: xy+1 registers (1 to 16384) of value 0
@@ -9,8 +9,8 @@ namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 /// </code>
 /// </summary>
 /// <param name="Size">The encoded size of this run of equal HyperLogLog registers: 1 or 2 bytes.</param>
-/// <param name="Length">The number of registers in the run.</param>
-/// <param name="Value">The value of every register in the run.</param>
+/// <param name="Length">The number of consecutive HyperLogLog registers in this run.</param>
+/// <param name="Value">The value of every HyperLogLog register in this run.</param>
 internal readonly record struct SparseRegisterRun(int Size, int Length, byte Value)
 {
     /// <summary>The highest register value that the sparse HyperLogLog encoding can store.</summary>
@@ -23,7 +23,7 @@ internal readonly record struct SparseRegisterRun(int Size, int Length, byte Val
     private const byte ValueFlag = 0x80;
     private const byte LongZerosFlag = 0x40;
 
-    /// <summary>Reads the run at an offset. A truncated long run is read as if a zero byte followed.</summary>
+    /// <summary>Decodes the run of equal registers at an offset in a sparse HyperLogLog. If a two-byte run is truncated, its missing second byte is read as zero.</summary>
     public static SparseRegisterRun Read(ReadOnlySpan<byte> bytes, int at)
     {
         byte first = bytes[at];
@@ -60,7 +60,7 @@ internal readonly record struct SparseRegisterRun(int Size, int Length, byte Val
         return 2;
     }
 
-    /// <summary>Writes a run of <paramref name="length"/> (at most 4) registers with a nonzero value. Returns the bytes written, 0 for an empty run.</summary>
+    /// <summary>Encodes a run of <paramref name="length"/> (at most 4) equal, nonzero registers of a sparse HyperLogLog. Returns the bytes written, 0 for an empty run.</summary>
     public static int WriteValue(Span<byte> bytes, int value, int length)
     {
         if (length == 0)

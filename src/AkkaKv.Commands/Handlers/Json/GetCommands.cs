@@ -173,7 +173,7 @@ internal static class GetCommands
         return true;
     }
 
-    /// <summary>Writes a JSON object with a member for each requested path. The paths count as legacy only if all are.</summary>
+    /// <summary>Writes JSON.GET's reply for several paths: an object with one member per path. The legacy reply format is used only if all paths have the legacy syntax.</summary>
     private static bool TryWriteObject(in JsonRequest request, scoped ReadOnlySpan<int> paths, JsonWriter writer, in JsonFormat layout)
     {
         bool areLegacy = true;
@@ -202,7 +202,7 @@ internal static class GetCommands
         return true;
     }
 
-    /// <summary>Adds a path argument to a hash table. Returns false if an equal path is already there.</summary>
+    /// <summary>Adds a JSON path argument to the set of paths already seen. Returns false if it is a duplicate.</summary>
     private static bool IsFirst(in JsonRequest request, int path, Span<long> seen)
     {
         var hash = default(HashCode);
@@ -282,7 +282,7 @@ internal static class GetCommands
         return limit.TryEndText();
     }
 
-    /// <summary>Evaluates a JSON path after part of the reply has already been written.</summary>
+    /// <summary>Evaluates a JSON path after part of the reply has been written. On failure, replaces that partial reply with an error.</summary>
     private static bool TrySelectInReply(in JsonRequest request, in JsonReplySizeLimit limit)
     {
         JsonPathEvaluator evaluator = request.Workspace.Evaluator;

@@ -135,7 +135,7 @@ internal static class PositionCommand
     /// <param name="MaxLength">LPOS's MAXLEN: the number of elements to examine; 0 for all.</param>
     private readonly record struct LposOptions(long Rank, long Count, long MaxLength);
 
-    /// <summary>Counts matches and writes the requested ones.</summary>
+    /// <summary>Counts the list elements that LPOS matches, and writes the positions that its RANK and COUNT options select.</summary>
     private ref struct LposMatchWriter
     {
         private readonly ReplyWriter _reply;
@@ -148,14 +148,14 @@ internal static class PositionCommand
         {
             _reply = reply;
 
-            // The smallest integer cannot be negated. As in Redis 7.0, this rank starts at the first match and removes the limit on their count.
+            // An LPOS RANK of long.MinValue cannot be negated. As in Redis 7.0, it skips no matches and lifts the COUNT limit.
             bool isSmallest = options.Rank == long.MinValue;
             _wanted = isSmallest ? Math.Min(options.Count, 0) : options.Count;
             _skipped = isSmallest ? 0 : Math.Abs(options.Rank) - 1;
             _array = options.Count >= 0 ? reply.BeginArray() : default;
         }
 
-        /// <summary>Records a match. Returns true if it was the last one wanted.</summary>
+        /// <summary>Handles a list element that matches LPOS's argument, writing its index unless RANK skips it. Returns true if no more matches are needed.</summary>
         public bool Ends(long index)
         {
             if (_skipped > 0)

@@ -29,7 +29,7 @@ internal static class DropCommands
 
     private static bool HasOption(CommandContext context, ReadOnlySpan<byte> option)
     {
-        // Some clients send an empty argument instead of the option.
+        // Some clients send an empty argument when they mean to omit the option.
         if (context.Args.Count == 2 || (context.Args.Count == 3 && context.Args[2].IsEmpty))
         {
             return false;

@@ -70,7 +70,7 @@ internal static class SortCommands
             return true;
         }
 
-        // Redis 8 refuses empty weights and leading blanks. A replica must still sort whatever an older master has sorted.
+        // Redis 8 rejects SORT weights that are empty or begin with a space. A replicated SORT must accept them, because an older master may have done so.
         bool isStrict = context.Settings.RepliesAsRedis8 && !context.IsReplicated;
         bool allAreNumbers = true;
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
@@ -125,7 +125,7 @@ internal static class SortCommands
         }
     }
 
-    /// <summary>Stores the result as a list, with an empty string where GET finds nothing. All lookups come first, because they may read the target.</summary>
+    /// <summary>Stores SORT's result as a list, with an empty string where a GET pattern finds nothing. All GET lookups are done before the write, because they may read the destination key.</summary>
     private static void Store(CommandContext context, SortRequest request, ReadOnlySpan<SortItem> wanted, SortBuffer buffer, bool sendsResult)
     {
         ReadOnlySpan<byte> target = context.Args[request.Target];

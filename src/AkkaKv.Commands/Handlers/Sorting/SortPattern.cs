@@ -73,7 +73,7 @@ internal static class SortPattern
         return found;
     }
 
-    /// <summary>The index of the asterisk, or -1. As in Redis, the search stops at a zero byte.</summary>
+    /// <summary>The index of the first asterisk in a SORT BY or GET pattern, or -1. As in Redis, the search stops at a zero byte.</summary>
     private static int IndexOfAsterisk(ReadOnlySpan<byte> pattern) => UpToZero(pattern).IndexOf((byte)'*');
 
     private static ReadOnlySpan<byte> UpToZero(ReadOnlySpan<byte> text)

@@ -69,7 +69,7 @@ internal static class StreamWriteCommands
         stream.Add(id, fields);
         if (!options.IsKnownToRedis70)
         {
-            // The trim is propagated last: Redis records an idempotent id only while its entry exists.
+            // Propagate a plain XADD now, and the trim last. Redis records an XADD deduplication id only while its stream entry exists, and the trim may remove that entry.
             PropagatePlain(context, id, firstField);
         }
 
@@ -137,7 +137,7 @@ internal static class StreamWriteCommands
             return;
         }
 
-        // All ids are checked before the first entry is deleted.
+        // Validate all ids first, so that XDEL deletes nothing if any id is malformed.
         for (int i = 2; i < context.Args.Count; i++)
         {
             if (!context.TryReadId(i, out _))
@@ -270,7 +270,7 @@ internal static class StreamWriteCommands
         }
         else if (!options.HasSequence && id.Ms == lastId.Ms)
         {
-            // The sequence number must not overflow into the next millisecond, because the client specified the id's millisecond part.
+            // The client gave the stream id's millisecond part, so use the next sequence number, but never carry over into the next millisecond.
             id = lastId.Sequence < ulong.MaxValue ? new StreamId(id.Ms, lastId.Sequence + 1) : lastId;
         }
 
@@ -283,7 +283,7 @@ internal static class StreamWriteCommands
         return false;
     }
 
-    /// <summary>Propagates the command with the chosen id, and with an approximate trim replaced by its exact result.</summary>
+    /// <summary>Propagates XADD or XTRIM in a deterministic form: a generated entry id is written out, and an approximate trim becomes an exact one.</summary>
     private static void Propagate(CommandContext context, in TrimOptions options, StreamView stream, StreamId id)
     {
         context.PropagateInstead(context.Args.Count);

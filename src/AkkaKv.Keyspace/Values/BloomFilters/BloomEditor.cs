@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Values.Filters;
 
 namespace AkkaKv.Keyspace.Values.BloomFilters;
 
-/// <summary>Changes a Bloom filter exactly as RedisBloom does. Valid as long as its entry.</summary>
+/// <summary>Modifies a Bloom filter exactly as RedisBloom does. The editor is valid only as long as the key's store entry is.</summary>
 public readonly unsafe struct BloomEditor
 {
     private readonly ValueLocation _location;
@@ -12,7 +12,7 @@ public readonly unsafe struct BloomEditor
     /// <summary>A read-only view of the Bloom filter's current state.</summary>
     public BloomView View => new(_location.Block);
 
-    /// <summary>Bytes that <see cref="Grow"/> would take; 0 if the filter cannot grow any further.</summary>
+    /// <summary>The size in bytes of the layer that <see cref="Grow"/> would add to the Bloom filter; 0 if the filter cannot grow any further.</summary>
     public long NextLayerBytes =>
         NextLayer is var next && next.IsConsistent && FilterLimits.AllowsLayer(View.LayerCount, View.DataBytes, next.Bytes) ? (long)next.Bytes : 0;
 

@@ -8,12 +8,12 @@ namespace AkkaKv.Keyspace.Values.Hashes;
 /// A large hash with expiring fields: a hash table of all fields, and a tree of the expiring fields ordered by expiry time. This struct is only a handle; the
 /// hash's state is in native memory.
 /// </summary>
-/// <param name="root">The root of the large hash with expiring fields.</param>
+/// <param name="root">Points to the in-memory header of the large hash with expiring fields.</param>
 /// <param name="heap">The heap that holds the hash's blocks; may be null if the hash is only read.</param>
 /// <param name="hasher">The hash function; may be null if the hash is only enumerated.</param>
 internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, NativeHeap? heap, KeyHasher? hasher)
 {
-    /// <summary>When the next field expires, or <see cref="Database.NoExpiry"/>.</summary>
+    /// <summary>The earliest expiry time of any field of the hash, or <see cref="Database.NoExpiry"/> if no field expires.</summary>
     public long NextExpiryMs => root->Expiries.Count == 0 ? Database.NoExpiry : (long)Expiries.At(0).Score;
 
     /// <summary>The field that expires next; there must be one.</summary>
@@ -30,14 +30,14 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, Native
         location.Convert(ValueLayout.ExpiringStructured, new ReadOnlySpan<byte>(&root, sizeof(ExpiringHashRoot)));
     }
 
-    /// <summary>Converts the value back to an ordinary large hash, once no field has an expiry.</summary>
+    /// <summary>Converts a large hash from the layout that supports field expiry back to the ordinary layout, once no field has an expiry.</summary>
     public static void End(ValueLocation location)
     {
         var root = ((ExpiringHashRoot*)location.Address)->Hash;
         location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(HashRoot)));
     }
 
-    /// <summary>Converts a compact hash with expiring fields to a large one.</summary>
+    /// <summary>Converts a hash with expiring fields from the compact encoding to the hash table encoding.</summary>
     public static void Convert(ValueLocation location)
     {
         var heap = location.Heap;

@@ -6,13 +6,10 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>
-/// A block of consecutive elements of a large list, as listpack entries with free room on both sides, so that pushing and popping at either end moves nothing.
-/// Offsets count from the block's start.
-/// </summary>
+/// <summary>A node of the linked list that stores a large Redis list. It is one memory block of consecutive listpack entries with free space on both sides, so that a push or pop at either end moves nothing. Offsets count from the start of the block.</summary>
 internal readonly unsafe struct ListNode
 {
-    /// <summary>The size of a list node's header, in bytes.</summary>
+    /// <summary>The size in bytes of the header of each node of a large list.</summary>
     public const int HeadSize = 32;
 
     private readonly ListNodeHeader* _head;
@@ -25,45 +22,45 @@ internal readonly unsafe struct ListNode
     /// <summary>Whether this handle refers to no list node.</summary>
     public bool IsNull => _head == null;
 
-    /// <summary>The previous node of the list.</summary>
+    /// <summary>The previous node in the linked list that stores a large Redis list.</summary>
     public ListNode Previous
     {
         get => new(_head->Previous);
         set => _head->Previous = (byte*)value._head;
     }
 
-    /// <summary>The next node of the list.</summary>
+    /// <summary>The next node in the linked list that stores a large Redis list.</summary>
     public ListNode Next
     {
         get => new(_head->Next);
         set => _head->Next = (byte*)value._head;
     }
 
-    /// <summary>The offset of the first entry in the list node's block.</summary>
+    /// <summary>The byte offset of the first element within this node of a large list.</summary>
     public int Start => _head->Start;
 
-    /// <summary>The offset after the last entry in the list node's block.</summary>
+    /// <summary>The byte offset, within this node of a large list, just past its last element.</summary>
     public int End => _head->End;
 
     /// <summary>The number of elements in the list node.</summary>
     public int Count => _head->Count;
 
-    /// <summary>The total size of the list node's entries, in bytes.</summary>
+    /// <summary>The total size in bytes of the elements in this node of a large list.</summary>
     public int Length => _head->End - _head->Start;
 
-    /// <summary>The list node's elements, encoded as listpack entries.</summary>
+    /// <summary>The elements in this node of a large list, encoded as listpack entries.</summary>
     public ReadOnlySpan<byte> Entries => new(Address + Start, Length);
 
-    /// <summary>The address of the list node's block.</summary>
+    /// <summary>The address of the memory that holds this node of a large list.</summary>
     public byte* Address => (byte*)_head;
 
-    /// <summary>The size of the list node's block, in bytes.</summary>
+    /// <summary>The bytes allocated for this node of a large list, including its header and free space.</summary>
     public int Capacity => (int)NativeHeap.CapacityOf((byte*)_head, _head->SizeClass);
 
-    /// <summary>Free bytes before the list node's first entry.</summary>
+    /// <summary>The number of free bytes before the first element in this node of a large list.</summary>
     public int RoomBefore => Start - HeadSize;
 
-    /// <summary>Free bytes after the list node's last entry.</summary>
+    /// <summary>The number of free bytes after the last element in this node of a large list.</summary>
     public int RoomBehind => Capacity - End;
 
     /// <summary>
@@ -75,10 +72,10 @@ internal readonly unsafe struct ListNode
         set => _head->SnapshotMarks = value;
     }
 
-    /// <summary>Whether two handles refer to the same list node.</summary>
+    /// <summary>Whether both handles refer to the same node of a large list.</summary>
     public bool Is(ListNode other) => _head == other._head;
 
-    /// <summary>Allocates an empty node with room for this many bytes of entries; <see cref="SetRoomBefore"/> sets where they start.</summary>
+    /// <summary>Allocates an empty node of a large list, with room for <paramref name="length"/> bytes of elements. <see cref="SetRoomBefore"/> sets where in the node they start.</summary>
     public static ListNode Create(NativeHeap heap, int length)
     {
         var block = heap.Allocate((long)length + HeadSize, out var sizeClass);
@@ -91,7 +88,7 @@ internal readonly unsafe struct ListNode
 
     public void Free(NativeHeap heap) => heap.Free((byte*)_head, _head->SizeClass);
 
-    /// <summary>Positions the entries after this many free bytes, moving them if there are any.</summary>
+    /// <summary>Moves the list node's elements within its memory so that <paramref name="roomBefore"/> bytes are free in front of them.</summary>
     public void SetRoomBefore(int roomBefore)
     {
         Debug.Assert(roomBefore >= 0 && HeadSize + roomBefore + Length <= Capacity);
@@ -101,7 +98,7 @@ internal readonly unsafe struct ListNode
         _head->Start = start;
     }
 
-    /// <summary>Appends encoded entries to the list node, which must have room for them.</summary>
+    /// <summary>Appends listpack-encoded elements to this node of a large list. The node must have room for them.</summary>
     public void Append(ReadOnlySpan<byte> entries, int count)
     {
         Debug.Assert(entries.Length <= RoomBehind);
@@ -110,7 +107,7 @@ internal readonly unsafe struct ListNode
         _head->Count += count;
     }
 
-    /// <summary>Adds encoded entries at the front of the list node, which must have room for them.</summary>
+    /// <summary>Prepends listpack-encoded elements to this node of a large list. The node must have room for them.</summary>
     public void Prepend(ReadOnlySpan<byte> entries, int count)
     {
         Debug.Assert(entries.Length <= RoomBefore);
@@ -119,7 +116,7 @@ internal readonly unsafe struct ListNode
         _head->Count += count;
     }
 
-    /// <summary>Appends an element of the given encoded size to the list node, which must have room for it.</summary>
+    /// <summary>Appends an element of the given encoded size to this node of a large list. The node must have room for it.</summary>
     public void Append(Element element, int size)
     {
         Debug.Assert(size <= RoomBehind);
@@ -128,7 +125,7 @@ internal readonly unsafe struct ListNode
         _head->Count++;
     }
 
-    /// <summary>Adds an element of the given encoded size at the front of the list node, which must have room for it.</summary>
+    /// <summary>Prepends an element of the given encoded size to this node of a large list. The node must have room for it.</summary>
     public void Prepend(Element element, int size)
     {
         Debug.Assert(size <= RoomBefore);
@@ -137,10 +134,7 @@ internal readonly unsafe struct ListNode
         _head->Count++;
     }
 
-    /// <summary>
-    /// Inserts an element of the given encoded size at offset <paramref name="at"/> of the list node, and returns its new offset. One side of the node must
-    /// have room; if both do, the shorter side moves.
-    /// </summary>
+    /// <summary>Inserts an element of the given encoded size at byte offset <paramref name="at"/> in this node of a large list, and returns the element's offset. The node must have room at one end; if both ends do, the side with fewer bytes is shifted.</summary>
     public int Insert(int at, Element element, int size)
     {
         Debug.Assert(at >= Start && at <= End && (size <= RoomBefore || size <= RoomBehind));
@@ -187,7 +181,7 @@ internal readonly unsafe struct ListNode
         _head->Count -= count;
     }
 
-    /// <summary>Removes entries from the end of the list node. At least one must remain.</summary>
+    /// <summary>Removes elements from the end of this node of a large list. At least one element must remain.</summary>
     public void RemoveLast(int count)
     {
         Debug.Assert(count < Count);
@@ -195,17 +189,14 @@ internal readonly unsafe struct ListNode
         _head->Count -= count;
     }
 
-    /// <summary>Removes the <paramref name="count"/> entries from <paramref name="at"/> to the end.</summary>
+    /// <summary>Truncates this node of a large list at byte offset <paramref name="at"/>. <paramref name="count"/> is the number of elements that this removes.</summary>
     public void Cut(int at, int count)
     {
         _head->End = at;
         _head->Count -= count;
     }
 
-    /// <summary>
-    /// Removes up to <paramref name="budget"/> entries that equal <paramref name="element"/> from the list node, searching from the front or the end. Returns
-    /// how many.
-    /// </summary>
+    /// <summary>Removes up to <paramref name="budget"/> elements equal to <paramref name="element"/> from this node of a large list, searching from the front or the end. Returns the number removed.</summary>
     public int RemoveEqual(Element element, bool fromEnd, ref long budget)
     {
         var removed = 0;
@@ -234,7 +225,7 @@ internal readonly unsafe struct ListNode
                 continue;
             }
 
-            // No more entries will be removed, so move the node's remaining entries in one piece.
+            // No more elements will be removed from this list node, so move all the remaining ones with a single copy.
             var rest = fromEnd ? at - Start : End - at;
             Move(fromEnd ? Start : at, fromEnd ? kept - rest : kept, rest);
             kept = fromEnd ? kept - rest : kept + rest;
@@ -254,7 +245,7 @@ internal readonly unsafe struct ListNode
         return removed;
     }
 
-    /// <summary>The offset of the entry with an index from 0 to <see cref="Count"/>, searching from the nearer end.</summary>
+    /// <summary>The byte offset of the element with the given index in this node of a large list, found by scanning from the nearer end. An index of <see cref="Count"/> gives the offset past the last element.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Seek(int index)
     {
@@ -280,14 +271,14 @@ internal readonly unsafe struct ListNode
         return at;
     }
 
-    /// <summary>Reads the element at a byte offset in the list node.</summary>
+    /// <summary>Reads the element at the given byte offset in this node of a large list.</summary>
     public Element Get(int at)
     {
         Debug.Assert(at >= Start && at < End);
         return ListpackEntry.Read(in Address[at]);
     }
 
-    /// <summary>The size in bytes of the entry at an offset in the list node.</summary>
+    /// <summary>The size in bytes of the element at the given byte offset in this node of a large list.</summary>
     public int SizeAt(int at)
     {
         Debug.Assert(at >= Start && at < End);

@@ -4,14 +4,14 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Sets;
 
-/// <summary>The root of a large set: a hash table whose keys are the members and whose values are empty.</summary>
+/// <summary>The in-memory header of a large set, which is stored as a hash table with the members as keys and empty values.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct SetRoot
 {
     /// <summary>The hash table of the set's members.</summary>
     public TableRoot Members;
 
-    /// <summary>Bytes of the heap that members and table take.</summary>
+    /// <summary>The bytes of native memory used by the set's members and its hash table.</summary>
     public long Bytes;
 
     /// <summary>Frees part of a large set; see <see cref="Types.IMultiBlockValueOperations.FreeSome"/>.</summary>

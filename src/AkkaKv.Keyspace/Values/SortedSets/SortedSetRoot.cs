@@ -10,12 +10,12 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 [StructLayout(LayoutKind.Sequential)]
 internal struct SortedSetRoot
 {
-    /// <summary>The elements by member: blocks whose key is the member and whose value is the score, 8 bytes.</summary>
+    /// <summary>The sorted set's hash table, which maps each member to its 8-byte score.</summary>
     public TableRoot Table;
 
     /// <summary>The B+ tree of the sorted set's elements, in score order.</summary>
     public TreeRoot Tree;
 
-    /// <summary>Bytes of native memory that elements, table and tree take.</summary>
+    /// <summary>The bytes of native memory used by the sorted set's elements, its hash table and its tree.</summary>
     public long Bytes;
 }

@@ -11,19 +11,16 @@ namespace AkkaKv.Keyspace.Values.Streams;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ProducerState
 {
-    /// <summary>The table of the producer's idempotent ids, each with an <see cref="IdempotentIdState"/>.</summary>
+    /// <summary>The hash table of this stream producer's XADD deduplication ids, each mapped to an <see cref="IdempotentIdState"/>.</summary>
     public TableRoot Ids;
 
-    /// <summary>The block of the producer's oldest idempotent id.</summary>
+    /// <summary>Points to the hash table entry of this stream producer's oldest XADD deduplication id.</summary>
     public byte* Oldest;
 
-    /// <summary>The block of the producer's newest idempotent id.</summary>
+    /// <summary>Points to the hash table entry of this stream producer's newest XADD deduplication id.</summary>
     public byte* Newest;
 
-    /// <summary>
-    /// The producer's key in the expiry order: the time of its oldest id at the last expiry check, and a serial number. Evicting an id does not update it, so
-    /// that XADD need not reorder producers.
-    /// </summary>
+    /// <summary>The sort key that orders stream producers by expiry: the time of this producer's oldest deduplication id at the last expiry check, plus a serial number. Evicting an id leaves the key unchanged, so that XADD need not reorder producers.</summary>
     public StreamId ExpiryKey;
 
     public static ProducerState* Of(EntryBlock element) => (ProducerState*)element.ValueAddress;
@@ -48,7 +45,7 @@ internal unsafe struct ProducerState
         return copy;
     }
 
-    /// <summary>Records a new idempotent id as the producer's newest.</summary>
+    /// <summary>Adds an XADD deduplication id as the stream producer's newest.</summary>
     public static void Append(ProducerState* producer, ReadOnlySpan<byte> name, StreamId entryId, NativeHeap heap, KeyHasher hasher)
     {
         var element = EntryBlock.Create(heap, name, sizeof(IdempotentIdState), sizeof(IdempotentIdState), expirySpace: false);
@@ -68,7 +65,7 @@ internal unsafe struct ProducerState
         producer->Newest = element.Address;
     }
 
-    /// <summary>Removes one of a producer's idempotent ids. Takes constant time for the oldest id, which is the usual case.</summary>
+    /// <summary>Removes one of a stream producer's XADD deduplication ids. Takes constant time for the oldest id, which is the usual case.</summary>
     public static void Remove(ProducerState* producer, byte* element, NativeHeap heap, KeyHasher hasher)
     {
         byte* previous = null;
@@ -95,7 +92,7 @@ internal unsafe struct ProducerState
         new ElementTable(&producer->Ids, heap, hasher).Remove(new EntryBlock(element).Key);
     }
 
-    /// <summary>Frees all of a producer's idempotent ids and their table.</summary>
+    /// <summary>Frees all of a stream producer's XADD deduplication ids, and the hash table that holds them.</summary>
     public static void FreeIds(EntryBlock element, NativeHeap heap)
     {
         var unlimited = int.MaxValue;
@@ -107,7 +104,7 @@ internal unsafe struct ProducerState
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct IdempotentIdState
 {
-    /// <summary>The id of the stream entry that was added with this idempotent id.</summary>
+    /// <summary>The id of the stream entry that XADD added with this deduplication id.</summary>
     public StreamId EntryId;
 
     /// <summary>The hash table entry of the same producer's next newer deduplication id (of idempotent XADD); null if this id is the newest.</summary>

@@ -3,14 +3,13 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>Adds an entry to the last node of a stream, or to a new one if that is full.</summary>
+/// <summary>Appends an entry to a stream's last listpack, or to a new listpack if the last is full.</summary>
 internal static unsafe class StreamAppender
 {
     /// <summary>The maximum total size in bytes of a stream entry's fields and values, as in Redis.</summary>
     public const long MaxEntrySize = 1 << 30;
 
-    // The most bytes for a stream entry's bookkeeping integers: flags, id, field count and element count, plus the master entry's count, which may become
-    // longer.
+    // The maximum bytes that appending a stream entry needs for integers in the listpack: the entry's flags, id, field count and element count, plus the entry count in the listpack's header entry, whose encoding may grow.
     private const int IntegersSize = 6 * ListpackEntry.MaxIntegerSize;
 
     public static void Append<TFields>(IdTree nodes, NativeHeap heap, EncodingLimits limits, StreamId id, in TFields fields)

@@ -4,31 +4,27 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>
-/// The native block of a stream's node: its size class and snapshot marks, then the node's listpack (see <see cref="StreamNode"/>), then room.
-/// </summary>
+/// <summary>The native memory of one node of a stream. It holds the allocation's size class, one "visited" bit per running snapshot, the node's listpack (see <see cref="StreamNode"/>) and then unused space.</summary>
 internal readonly unsafe struct StreamBlock(byte* block)
 {
     private const int HeadSize = 8;
 
-    // A node being filled gets its size divided by this as headroom, so that it is not reallocated for every entry.
+    // When a stream node's listpack must grow, its size divided by this number is allocated in addition, so that it is not reallocated for every new entry.
     private const int HeadroomShare = 2;
 
     public byte* Address => block;
 
-    /// <summary>
-    /// One bit for each running snapshot, which records whether that snapshot has visited the stream node; see <see cref="Snapshots.DatabaseSnapshot"/>.
-    /// </summary>
+    /// <summary>One bit per running snapshot, which records whether that snapshot has already visited this listpack of the stream; see <see cref="Snapshots.DatabaseSnapshot"/>.</summary>
     public byte SnapshotMarks
     {
         get => block[1];
         set => block[1] = value;
     }
 
-    /// <summary>The stream node's listpack and the spare room after it.</summary>
+    /// <summary>The memory of this stream node that is available for its listpack, including the unused space at the end.</summary>
     public Span<byte> Buffer => new(block + HeadSize, (int)(NativeHeap.CapacityOf(block, *block) - HeadSize));
 
-    /// <summary>The stream node's listpack, without spare room.</summary>
+    /// <summary>The listpack that holds this stream node's entries, without the unused space after it.</summary>
     public ReadOnlySpan<byte> Pack
     {
         get
@@ -38,7 +34,7 @@ internal readonly unsafe struct StreamBlock(byte* block)
         }
     }
 
-    /// <summary>Allocates a stream node's block with an empty listpack.</summary>
+    /// <summary>Allocates the memory for one node of a stream, and initialises it with an empty listpack.</summary>
     public static StreamBlock Create(NativeHeap heap, int size)
     {
         var created = Allocate(heap, Math.Max(size, Listpack.EmptySize));
@@ -46,7 +42,7 @@ internal readonly unsafe struct StreamBlock(byte* block)
         return created;
     }
 
-    /// <summary>Makes a block with a copy of a listpack.</summary>
+    /// <summary>Allocates the memory for one node of a stream, and copies the given listpack into it.</summary>
     public static StreamBlock Create(NativeHeap heap, ReadOnlySpan<byte> pack)
     {
         var created = Allocate(heap, pack.Length);
@@ -54,7 +50,7 @@ internal readonly unsafe struct StreamBlock(byte* block)
         return created;
     }
 
-    /// <summary>Returns this block if it has room for the added bytes, otherwise a larger replacement.</summary>
+    /// <summary>Ensures that this stream node has room for <paramref name="added"/> more bytes. Returns the node itself if it does, and otherwise a larger copy that replaces it.</summary>
     public StreamBlock WithRoom(NativeHeap heap, int added)
     {
         var pack = Pack;
@@ -69,7 +65,7 @@ internal readonly unsafe struct StreamBlock(byte* block)
         return larger;
     }
 
-    /// <summary>Returns this block if it has no spare room, otherwise a tightly sized replacement.</summary>
+    /// <summary>Shrinks a stream node's allocation to fit its listpack. Returns the new allocation, or the existing one if it has little unused space.</summary>
     public StreamBlock Fitted(NativeHeap heap)
     {
         var pack = Pack;

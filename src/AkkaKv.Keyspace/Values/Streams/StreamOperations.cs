@@ -10,10 +10,10 @@ internal sealed unsafe class StreamOperations : TypeOperations, IIncrementalSave
 {
     private const long WalkedFromNodes = 16;
 
-    // Snapshots visit a stream of this many bytes in parts. Size matters because groups may have many pending entries although few stream entries are left.
+    // A snapshot saves a stream of at least this many bytes incrementally. The limit is in bytes because a stream with few entries can still be large, if its consumer groups have many pending entries.
     private const long WalkedFromBytes = 64 * 1024;
 
-    // A stream of up to this many bytes is moved as one payload, which is quicker and does not block for long.
+    // When keys are written as commands, as in a slot move, a stream of up to this many bytes is written as one serialised payload. That is quicker, and at this size does not block for long.
     private const long PayloadBytesMax = 8 * 1024 * 1024;
 
     public override DataType Type => DataType.Stream;

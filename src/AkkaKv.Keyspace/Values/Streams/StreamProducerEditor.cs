@@ -24,10 +24,7 @@ public readonly unsafe ref struct StreamProducerEditor
 
     private IdTree ByExpiry => new(&Root->ByExpiry, Heap);
 
-    /// <summary>
-    /// Sets the stream's idempotency limits; both 0 to use the server's settings. A change drops all ids, as in Redis. False if the stream already had these
-    /// limits.
-    /// </summary>
+    /// <summary>Sets how long and how many XADD deduplication ids the stream keeps; pass 0 for both to use the server's settings. A change drops all stored ids, as in Redis. Returns false if the stream already had these limits.</summary>
     public bool SetLimits(int durationSeconds, int maxSize)
     {
         if (Root != null && Root->DurationSeconds == durationSeconds && Root->MaxSize == maxSize)
@@ -60,7 +57,7 @@ public readonly unsafe ref struct StreamProducerEditor
         return true;
     }
 
-    /// <summary>Sets the stream's counters of added and duplicate idempotent ids. Call after <see cref="SetLimits"/>.</summary>
+    /// <summary>Sets the stream's statistics for idempotent XADD: how many deduplication ids were added, and how many duplicates were detected. Call after <see cref="SetLimits"/>.</summary>
     public void SetCounters(long added, long duplicates)
     {
         _location.BeginChange();
@@ -68,10 +65,7 @@ public readonly unsafe ref struct StreamProducerEditor
         Root->Duplicates = duplicates;
     }
 
-    /// <summary>
-    /// Stores an idempotent id as its producer's newest, replacing an earlier occurrence of that id, and evicts the oldest id if there are too many. The
-    /// stream's idempotency limits must be set.
-    /// </summary>
+    /// <summary>Stores an XADD deduplication id as its stream producer's newest, replacing any earlier occurrence of that id, and evicts the oldest id if there are too many. The stream's limits for these ids must already be set.</summary>
     public void Record(ReadOnlySpan<byte> producerName, ReadOnlySpan<byte> name, StreamId entryId)
     {
         Debug.Assert(Root != null && Root->MaxSize > 0);
@@ -116,9 +110,7 @@ public readonly unsafe ref struct StreamProducerEditor
         }
     }
 
-    /// <summary>
-    /// Removes some expired idempotent ids of the producer whose ids expire first. Call only once the stream's next expiry time has been reached.
-    /// </summary>
+    /// <summary>Removes some expired XADD deduplication ids from the stream producer whose ids expire first. Call it only after the stream's next id expiry time has been reached.</summary>
     internal void ExpireSome(long nowMs, int budget)
     {
         var element = new EntryBlock(ByExpiry.First.Value);

@@ -24,7 +24,7 @@ internal sealed class TDigestOperations() : ModuleOperations("TDIS-TYPE", versio
         Require(weight == head.Weight, "a weight that is not that of its centroids");
         if (bufferedCount != 0 || bufferedWeight != 0)
         {
-            // Redis compresses before it saves, but skips that for a single observation.
+            // Redis merges a t-digest's buffered values into centroids before it saves, unless the digest has only one observation. No other buffered values are valid.
             Require(count == 0 && bufferedCount == 1 && bufferedWeight == 1, "buffered values");
             centroids = new[] { new Centroid(min, Weight: 1) };
             head.Weight = 1;
@@ -47,7 +47,7 @@ internal sealed class TDigestOperations() : ModuleOperations("TDIS-TYPE", versio
         digest.Mix(MemoryMarshal.AsBytes(value.Centroids));
     }
 
-    /// <summary>Redis also combines centroids when it reads or saves them, which it does not replicate.</summary>
+    /// <summary>Hashes only the parts of a t-digest that must match between master and replica. The centroids are left out, because Redis also merges them on reads and saves, and does not replicate that.</summary>
     internal override void DigestReplicated(Entry entry, ref ValueDigest digest)
     {
         var value = new TDigestView(entry);
@@ -77,7 +77,7 @@ internal sealed class TDigestOperations() : ModuleOperations("TDIS-TYPE", versio
         }
     }
 
-    /// <summary>Memory grows with the fields that are really there, not with the count that the file claims.</summary>
+    /// <summary>Reads a t-digest's centroids from an RDB file. Memory is allocated as they are read, so a false count in the file cannot cause a huge allocation.</summary>
     private static Span<Centroid> TakeCentroids(ModuleFields fields, int count, ref long total)
     {
         var centroids = new List<Centroid>();

@@ -36,7 +36,7 @@ public static class ValueTypes
         new VectorSetOperations(),
     ]);
 
-    // Each type's structure operations, cast in advance so that a command on a large value pays for no cast.
+    // For each data type, its operations on large values, or null if it has none. They are cast in advance so that a command on a large value pays for no cast.
     private static readonly IMultiBlockValueOperations?[] Structures = Array.ConvertAll(Table, type => type as IMultiBlockValueOperations);
     private static readonly IIncrementalSaveOperations?[] Parts = Array.ConvertAll(Table, type => type as IIncrementalSaveOperations);
 
@@ -50,10 +50,10 @@ public static class ValueTypes
         return Structures[(int)entry.Type] ?? throw Lacks(entry.Type, nameof(IMultiBlockValueOperations));
     }
 
-    /// <summary>Whether snapshots can visit values of a type in parts.</summary>
+    /// <summary>Whether a snapshot can save a value of this data type incrementally, instead of all at once.</summary>
     internal static bool HasParts(DataType type) => Parts[(int)type] is not null;
 
-    /// <summary>The operations of a type that <see cref="HasParts"/>.</summary>
+    /// <summary>The operations for saving a value of this data type incrementally. The type must support that; see <see cref="HasParts"/>.</summary>
     internal static IIncrementalSaveOperations PartsOf(DataType type) => Parts[(int)type] ?? throw Lacks(type, nameof(IIncrementalSaveOperations));
 
     /// <summary>Finds the data type that RDB files store under the given module type name; null if there is none.</summary>

@@ -5,14 +5,14 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 /// <summary>The limits of a vector set search.</summary>
 /// <param name="Count">The number of nearest elements to return.</param>
 /// <param name="Ef">The number of candidates that the graph search keeps; at least <paramref name="Count"/>.</param>
-/// <param name="Effort">The most elements whose links the graph search follows.</param>
+/// <param name="Effort">The maximum number of HNSW graph nodes whose neighbours the search explores.</param>
 /// <param name="IsExact">Whether the search compares the query with all elements instead of using the graph.</param>
 public readonly record struct SearchLimits(int Count, int Ef, long Effort, bool IsExact);
 
 /// <summary>Collects the elements that an <see cref="IncrementalVectorSearch"/> finds.</summary>
 public interface IMatchCollector
 {
-    /// <summary>Whether an element of this rank could be among the results. A lower rank is a nearer element.</summary>
+    /// <summary>Whether a vector set element with this sort key could still be among the search's results. The key orders elements by their distance from the query, nearest first.</summary>
     bool Wants(long rank);
 
     /// <summary>Collects a vector set element that has passed the search's filter. If the set changes, the same element may be passed again.</summary>
@@ -31,14 +31,13 @@ public sealed unsafe class IncrementalVectorSearch : IGraphNodeLabeler
     private readonly IAttributeFilter? _filter;
     private readonly IMatchCollector _collector;
 
-    // The graph search's state; null for an exact search, which compares all elements.
+    // The state of the HNSW graph search; null for an exact search, which compares the query with every element.
     private readonly IncrementalGraphSearch? _walk;
 
-    // An exact search has yet to compare the nodes with ids below this. It goes from high ids to low, so that it misses no node: a removal only ever gives
-    // another node a lower id.
+    // An exact vector search still has to compare the elements whose ids are below this value. It goes from high ids to low so that it misses none, because removing an element can only lower another element's id.
     private int _idsLeft = int.MaxValue;
 
-    /// <summary>Begins a search. The query has the set's <see cref="VectorSetParameters.Dimensions"/>.</summary>
+    /// <summary>Begins a similarity search in a vector set. The length of the query vector must be the set's <see cref="VectorSetParameters.Dimensions"/>.</summary>
     public IncrementalVectorSearch(VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, IAttributeFilter? filter, IMatchCollector collector)
     {
         (_format, _filter, _collector) = (set.Graph->Format, filter, collector);
@@ -52,7 +51,7 @@ public sealed unsafe class IncrementalVectorSearch : IGraphNodeLabeler
         _walk.Begin(set.Graph->Entry, layer: 0, limits.Ef, effort: limits.Effort);
     }
 
-    /// <summary>Compares about this many more elements of the set in which the search began. True when the search has ended.</summary>
+    /// <summary>Continues the vector search for about <paramref name="comparisons"/> distance computations, and returns true when it is finished. The vector set must be the one in which the search began.</summary>
     public bool Advance(VectorSetView set, int comparisons)
     {
         var graph = set.Graph;

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace AkkaKv.Persistence.Rdb.Indexes;
 
-/// <summary>The arguments of a request that is being put together.</summary>
+/// <summary>A builder for the argument list of a Redis command.</summary>
 internal sealed class RequestArgumentList
 {
     public List<byte[]> Words { get; } = [];
@@ -22,6 +22,6 @@ internal sealed class RequestArgumentList
 
     public RequestArgumentList AddIf(bool condition, params string[] words) => condition ? words.Aggregate(this, (all, word) => all.Add(word)) : this;
 
-    /// <summary>Adds a counted list of arguments: their number, then the arguments.</summary>
+    /// <summary>Appends the number of the given arguments, followed by the arguments themselves.</summary>
     public RequestArgumentList AddCounted(List<byte[]> words) => words.Aggregate(Add((ulong)words.Count), (all, word) => all.Add(word));
 }

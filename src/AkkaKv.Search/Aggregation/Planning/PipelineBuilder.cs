@@ -136,7 +136,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         return column;
     }
 
-    /// <summary>A redefined name gets a new column, and keeps its position in the reply.</summary>
+    /// <summary>Assigns a new row column to an FT.AGGREGATE property. A property that is redefined also gets a new column, but keeps its position in the reply.</summary>
     private int Define(string name) =>
         _columns[name] = _width < ColumnsMax ? _width++ : throw new SearchException($"A row has more than {ColumnsMax} properties");
 
@@ -163,7 +163,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         _steps.Clear();
     }
 
-    /// <summary>The stages up to a GROUPBY share their columns, so their row width is known only when the last of them ends.</summary>
+    /// <summary>Sets the row width of the FT.AGGREGATE stages up to a GROUPBY. These stages share their columns, so the width is known only when the last of them is built.</summary>
     private void SettleWidth()
     {
         for (; _stagesBeforeGroups < _stages.Count; _stagesBeforeGroups++)
@@ -178,7 +178,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         int beforeAll = 0;
         foreach ((int position, (string name, int column)) in _columns.Index())
         {
-            // Do not output an implicitly loaded field separately if LOAD * already returns it as part of the whole hash.
+            // A hash field that was loaded only because a clause uses it gets no output column of its own if LOAD * already returns it.
             if (!HasWholeHash || _implicitLoads.GetValueOrDefault(column) is not { } load || (load.Source.Field?.Identifier ?? name) != name)
             {
                 outputs.Add(new PipelineOutput(Encoding.Latin1.GetBytes(name), column));

@@ -2,14 +2,14 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Search.Indexes.Structures;
 
-/// <summary>Allocates the lowest free id and stores an address for each. Ids stay dense under churn, and a page without ids is freed.</summary>
+/// <summary>A paged table that maps integer ids to memory addresses. It always allocates the lowest free id, so that ids stay dense as they are freed and reused, and it frees a page when none of its ids is in use.</summary>
 internal sealed unsafe class PagedIdAllocator(NativeHeap heap)
 {
     private const int PageShift = 9;
     private const int PageLength = 1 << PageShift;
     private const int PagesMax = 1 << (30 - PageShift);
 
-    // A block with the pages' addresses, followed by each page's count of used ids. It takes only 20 KB per million ids, so it is copied when it grows.
+    // The page directory of the id table: each page's address, followed by each page's count of used ids. It takes only 20 KB per million ids, so it can simply be copied when it grows.
     private nint* _pages;
     private byte _directoryClass;
     private int _capacity;
@@ -30,7 +30,7 @@ internal sealed unsafe class PagedIdAllocator(NativeHeap heap)
 
     private Span<short> Used => new(_pages + _capacity, _capacity);
 
-    /// <summary>The address of an id; null if it is free.</summary>
+    /// <summary>The memory address stored for an id; null if the id is not in use.</summary>
     public byte* this[int id]
     {
         get

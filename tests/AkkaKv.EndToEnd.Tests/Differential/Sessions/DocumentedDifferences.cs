@@ -10,7 +10,7 @@ internal enum RequestTreatment
 {
     Compared,
 
-    /// <summary>The router must answer with an error. The single server gets an unknown command instead.</summary>
+    /// <summary>The router must reject the request with an error. The reference server is sent an unknown command in its place, so that it fails too.</summary>
     Refused,
 
     /// <summary>The request is sent to neither server, because its replies cannot be compared.</summary>
@@ -54,18 +54,13 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     /// <summary>Whether WATCH was ever sent.</summary>
     public bool HasWatched { get; private set; }
 
-    /// <summary>
-    /// Whether a failover may close the client's connection: the client cannot be notified to drop its cache, or its current user may not repeat its
-    /// subscriptions.
-    /// </summary>
+    /// <summary>Whether the router is allowed to close this client's connection on a failover. That is so if the client uses client-side caching but cannot be told to drop its cache, or if its current user may lack the permission to restore its subscriptions.</summary>
     public bool EndsWithMaster { get; private set; }
 
     public static bool MayBlock(Request request) =>
         Blocking.Contains(request.Name) || (request.Name == "XREAD" && Has(request, "BLOCK"));
 
-    /// <summary>
-    /// Whether the router answered a different error instead of NOPERM, which is allowed for a multi-slot request that is also wrong in another way.
-    /// </summary>
+    /// <summary>Whether the router replied with ERR where Redis replied with NOPERM. That difference is allowed for a request on several hash slots that is also invalid for another reason.</summary>
     public static bool IsOtherError(Request request, RespFrame expected, RespFrame actual) => expected.Text.StartsWith("-NOPERM", StringComparison.Ordinal)
         && actual.Text.StartsWith("-ERR ", StringComparison.Ordinal) && SlotsOf(request).Length > 1;
 
@@ -108,7 +103,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         return IsInTransaction ? JudgeQueued(request, row, hasKeys: slots.Length > 0) : RequestTreatment.Compared;
     }
 
-    /// <summary>Notes a request that the single server got, and the first thing that it answered.</summary>
+    /// <summary>Updates the tracked connection state from a request sent to the reference Redis server, and from that server's first reply to it.</summary>
     public void Note(Request request, RespFrame? reply)
     {
         bool isAccepted = reply is { Value.IsError: false };
@@ -138,7 +133,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
 
     private bool IsIncomparable(Request request, CommandRow row) => row switch
     {
-        // Redis 7.0 writes a message that a transaction causes for its own client into the middle of the reply.
+        // If a transaction triggers a pub/sub or invalidation message for its own client, Redis 7.0 writes that message into the middle of EXEC's reply, so the replies cannot be compared.
         _ when IsInTransaction && (_hasSubscribed || (IsRedirectTarget && _isResp3)) && !options.HasNewerCommands
             && row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript) => true,
 
@@ -149,7 +144,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         { FullName: "acl|setuser" } => _hasSubscribed,
         { Name: "pfmerge" } => request.Arguments.Length == 2,
 
-        // One SCAN call visits only one shard, so only a whole scan is compared, at the end of the session.
+        // With shards, one SCAN call visits only one shard, so single calls are not compared with Redis. A complete scan is compared at the end of the session instead.
         { FullName: "scan" } => options.HasShards,
         _ => options.Disturbance != ClusterDisturbance.None && AboutStorage.Contains(request.Name),
     };

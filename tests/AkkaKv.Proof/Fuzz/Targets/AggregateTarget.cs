@@ -117,7 +117,7 @@ internal sealed class AggregateTarget : IFuzzTarget
 
     private static IEnumerable<WorkStep> Lazily(Func<IEnumerable<WorkStep>> start) => new[] { start }.SelectMany(steps => steps());
 
-    /// <summary>Runs an aggregation and returns its reply; null if the request is refused.</summary>
+    /// <summary>Runs an FT.AGGREGATE query and returns its RESP reply; null if the query is rejected.</summary>
     private static byte[]? ReplyOf(Func<QueryScope, IEnumerable<WorkStep>> start)
     {
         var output = new OutputBuffer();

@@ -102,7 +102,7 @@ internal static class SampleStores
         return state.Payloads;
     }
 
-    /// <summary>A short text, sometimes a long one that can be compressed.</summary>
+    /// <summary>A random test value: usually a short string, sometimes an empty one, an integer or a long compressible string.</summary>
     private static byte[] Text(Random random) => random.Next(10) switch
     {
         0 => Bytes(new string((char)random.Next(32, 127), random.Next(30, 300))),

@@ -3,7 +3,7 @@ using AkkaKv.Proof.Soak.Watching;
 
 namespace AkkaKv.Proof.Soak.Reporting;
 
-/// <summary>The resource use of one run of a process, after warm-up and at the end.</summary>
+/// <summary>The memory and handle counts of one run of a process, measured after warm-up and again at the end.</summary>
 internal sealed record ProcessResourceGrowth(
     string Name, int Start, TimeSpan Age, long ResidentKbEarly, long ResidentKbLate, int HandlesEarly, int HandlesLate);
 
@@ -18,7 +18,7 @@ internal static class ResourceGrowthCheck
 
     private const long WarmUs = 20_000_000;
 
-    /// <summary>One entry for each run of a process that lasted long enough to be judged.</summary>
+    /// <summary>Computes the growth in memory and handles for each process run. Runs with too few samples after warm-up are left out.</summary>
     public static IReadOnlyList<ProcessResourceGrowth> Of(IEnumerable<ResourceSample> samples)
     {
         var growth = new List<ProcessResourceGrowth>();

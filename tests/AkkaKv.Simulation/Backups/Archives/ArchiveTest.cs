@@ -40,7 +40,7 @@ public abstract class ArchiveTest : BackupTest
         return point;
     });
 
-    /// <summary>Finds the last restore point up to a time, and checks all of its data.</summary>
+    /// <summary>Finds the backup archive's last restore point at or before the given time, and verifies all of its data.</summary>
     private protected RestorePoint? Read(long timeMs = long.MaxValue) => Run(async (loop, stop) =>
     {
         var reader = await ArchiveReader.OpenAsync(loop, StoreOf(loop), stop);

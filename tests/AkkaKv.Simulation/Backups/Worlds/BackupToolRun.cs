@@ -37,10 +37,10 @@ internal abstract class BackupToolRun
 
     protected LedgerWorkload Ledger { get; }
 
-    /// <summary>Whether a source node has been given the files of another cluster. A tool that connects to it would find that cluster.</summary>
+    /// <summary>Whether a fault has given a node of the source cluster the data directory of another cluster. A backup tool that connected to that node would back up the wrong cluster.</summary>
     private bool HasForeignNode => Source.Counts.ContainsKey("foreign-directory");
 
-    /// <summary>Draws the backup or copy tool for a simulation; null if it has none.</summary>
+    /// <summary>Randomly chooses the backup or copy job that runs during a simulation; null if the seed gives it none.</summary>
     public static BackupToolRun? Draw(ulong seed, ClusterSimulation source, DataLossBudget budget) => BackupPlan.Draw(seed, source.Options) switch
     {
         null => null,
@@ -72,7 +72,7 @@ internal abstract class BackupToolRun
 
     public void PauseClients() => (Ledger.IsPaused, _scratch.IsStopped) = (true, true);
 
-    /// <summary>Takes the source's final data to the target, and compares them.</summary>
+    /// <summary>Transfers the source cluster's final data to a target cluster with the tool under test, and checks that both then have the same data.</summary>
     public abstract void Finish();
 
     /// <summary>The address of a router or of a data node that the operator has not removed.</summary>
@@ -109,7 +109,7 @@ internal abstract class BackupToolRun
         }
     }
 
-    /// <summary>Whether this failure is an acceptable outcome of the job.</summary>
+    /// <summary>Whether the backup or copy job may fail with the given error without that counting as a bug.</summary>
     protected virtual bool IsExpected(BackupException failure, long startedAtMs) =>
         failure.IsTransient || (Faults.WereOnSince(startedAtMs) && failure.Message.Contains("has no cluster id", StringComparison.Ordinal));
 

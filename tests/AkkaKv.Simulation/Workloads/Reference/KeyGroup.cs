@@ -36,7 +36,7 @@ internal sealed class KeyGroup : ICheckedKeys
     /// <summary>The number of requests on the key group that were executed, or may have been.</summary>
     public int Length => _steps.Count;
 
-    /// <summary>Whether the group should get no more writes, because its possible states would become too many.</summary>
+    /// <summary>Whether this group of keys should get no more writes, because the checker would have too many possible states to track.</summary>
     public bool IsRetired => _unknown >= UnknownMax || _states is { IsExhaustive: true } || IsUnchecked;
 
     /// <summary>Whether checking of the key group was abandoned because it had too many possible states.</summary>
@@ -45,16 +45,14 @@ internal sealed class KeyGroup : ICheckedKeys
     /// <summary>Checks the answers to a pipeline.</summary>
     public void Check(IEnumerable<RequestResult> answers)
     {
-        // A router repeats a read at the next master, which may have a later write of the pipeline whose reply was lost.
+        // Check the requests with an unknown outcome first. After a failover the router retries a read at the new master, so the read may see a later write of the same pipeline whose reply was lost.
         foreach (var answer in answers.OrderBy(answer => answer.Outcome != RequestOutcome.Unknown))
         {
             CheckPart(answer, answer.Request, answer.Reply);
         }
     }
 
-    /// <summary>
-    /// Checks the part of a request that concerns this group of keys. <paramref name="expected"/> is null if the reply reveals nothing about that part.
-    /// </summary>
+    /// <summary>Checks the part of a request that concerns this key group against the reference engine. <paramref name="expected"/> is the reply to that part; null if the server's reply reveals nothing about it.</summary>
     public void CheckPart(RequestResult answer, Request part, RespValue? expected)
     {
         if (IsUnchecked || (answer.Outcome != RequestOutcome.Executed && !part.IsWrite))

@@ -11,7 +11,7 @@ internal sealed class ReferenceKeys(ReferenceEngine engine, IReadOnlyList<string
 
     public KeyGroupState Empty => new(new KeyState?[names.Count], Applied: 0);
 
-    /// <summary>The total cost of all requests run in the reference engine; one on small values costs 1.</summary>
+    /// <summary>The total cost of all requests run in the reference engine. A request on small values costs 1, and larger values add to the cost.</summary>
     public long Work { get; private set; }
 
     public (RespValue Reply, KeyGroupState After) Run(KeyGroupState before, Request request)

@@ -10,12 +10,10 @@ namespace AkkaKv.Simulation.Workloads.Scenarios;
 /// <param name="Write">Generates the client's next random write request.</param>
 internal sealed record KeyGroupWritePattern(string[] Types, Func<RandomWriteContext, Request> Write)
 {
-    /// <summary>The fields of hashes that may get a deadline.</summary>
+    /// <summary>The names of the hash fields to which the workload may give an expiry time.</summary>
     public static readonly string[] Fields = ["f0", "f1", "f2", "f3"];
 
-    /// <summary>
-    /// Whether the writes declare their keys. Otherwise a router cannot know their slot, and keeps no order between them and the reads of one pipeline.
-    /// </summary>
+    /// <summary>Whether the write commands declare their keys. If they do not, a router cannot know their hash slot, and may reorder them with the reads of the same pipeline.</summary>
     public bool DeclaresKeys { get; init; } = true;
 
     public string[] NewKeys(WorkloadContext context)
@@ -42,7 +40,7 @@ internal sealed record KeyGroupWritePattern(string[] Types, Func<RandomWriteCont
 /// <param name="Context">The state shared by all clients of the workload.</param>
 /// <param name="Random">The client's random source.</param>
 /// <param name="Keys">The group of keys that the write may use.</param>
-/// <param name="Number">How many writes the group has had that were not refused.</param>
+/// <param name="Number">The number of earlier writes to this group of keys, not counting refused ones.</param>
 internal sealed record RandomWriteContext(WorkloadContext Context, SimulationRandom Random, IReadOnlyList<string> Keys, int Number)
 {
     public string Key => Keys[0];
@@ -58,6 +56,6 @@ internal sealed record RandomWriteContext(WorkloadContext Context, SimulationRan
 
     public long Roll(int sides) => Random.Between(0, sides - 1);
 
-    /// <summary>A value that compresses badly enough to keep its size in files and on links.</summary>
+    /// <summary>A random value that barely compresses, so that it keeps its size in files and on the network.</summary>
     public string Text(long length) => Convert.ToBase64String(Random.Bytes((int)length * 3 / 4));
 }

@@ -183,7 +183,7 @@ public sealed class ListpackTests
     [Fact]
     public void A_number_that_is_stored_as_text_is_found()
     {
-        // Redis stores 12 as an integer, but reads a pack in which it is a text.
+        // Redis writes "12" into a listpack as an integer, but also accepts a listpack that stores it as a string, like this one.
         byte[] pack = [11, 0, 0, 0, 1, 0, 0x82, (byte)'1', (byte)'2', 3, 0xFF];
         Assert.True(Listpack.Validate(pack, deep: true));
         Assert.Equal(6, Listpack.Find(pack, Of("12"), 6, 0));

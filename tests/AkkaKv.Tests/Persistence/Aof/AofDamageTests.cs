@@ -74,7 +74,7 @@ public sealed class AofDamageTests : IDisposable
     [InlineData(445)]
     public void A_last_block_that_lacks_any_of_its_sectors_is_an_interrupted_write(int padding)
     {
-        // The longest padding puts the last checksum line across two sectors.
+        // With the largest padding, the append-only file's last checksum line straddles two disk sectors.
         string[] before = padding == 0 ? [] : [Command("SET", "k", new string('x', padding))];
         var (file, states) = Write(withPlaces: false, [.. before, Command("SET", "k", new string('y', 1_500))]);
         var sectors = (file.Length + SectorLength - 1) / SectorLength;
@@ -88,7 +88,7 @@ public sealed class AofDamageTests : IDisposable
 
             Assert.Equal(states[^2], Replay(torn, beginsWithBlock: true));
 
-            // A quorum member whose machine has not restarted treats the missing sector as damage.
+            // The zeroed sector must also be detectable, because a quorum member treats it as corruption if its machine has not restarted.
             using var written = SystemDisk.Instance.OpenRead(Path.Combine(_directory.FullName, "increment"));
             Assert.True(AofTailCheck.IsZeroed(written, states[^2].End));
         }
@@ -173,7 +173,7 @@ public sealed class AofDamageTests : IDisposable
         return [.. Enumerable.Range(0, count).Select(block => block == 1 ? Command("MULTI") + Any() + Command("EXEC") : Any() + Any())];
     }
 
-    /// <summary>Returns the file, and the expected loaded state after zero blocks, one block and so on.</summary>
+    /// <summary>Writes batches of commands to an append-only file. Returns the file's bytes, and the state expected from loading none of the batches, the first, the first two, and so on.</summary>
     private (byte[] File, List<LoadedState> States) Write(bool withPlaces, params string[] blocks)
     {
         var file = new FailingFile();

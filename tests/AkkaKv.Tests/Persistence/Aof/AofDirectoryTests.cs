@@ -143,7 +143,7 @@ public sealed class AofDirectoryTests : IDisposable
     {
         public override void Move(string source, string target, bool overwrite)
         {
-            // The class that manages the AOF directory renames only the manifest and the incremental files itself.
+            // Inject faults only into renames of the AOF manifest and incremental files, which are the only renames that the class under test does itself.
             var fault = RenameFault.None;
             if (!target.EndsWith(".rdb", StringComparison.Ordinal))
             {

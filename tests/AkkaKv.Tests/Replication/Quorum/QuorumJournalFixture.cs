@@ -36,15 +36,13 @@ internal sealed class QuorumJournalFixture
 
     public List<(LogLevel Level, string Text)> Log => _log.Lines;
 
-    /// <summary>An append-only file that has everything up to now.</summary>
+    /// <summary>Describes an append-only file that contains all writes up to the current replication offset.</summary>
     public LoadedFiles AppendOnlyFile => new(History.Id.ToString(), History.Offset, IsAppendOnly: true, HasKeys: true);
 
-    /// <summary>An RDB file that is saved now.</summary>
+    /// <summary>Describes an RDB file as if it were saved at the current replication offset.</summary>
     public LoadedFiles RdbFile => AppendOnlyFile with { IsAppendOnly = false };
 
-    /// <summary>
-    /// Simulates loading the data files. The node then continues their replication history, unless it is a master that still waits to learn its role.
-    /// </summary>
+    /// <summary>Simulates loading the data files at startup. The node then continues the replication stream from the files' offset, unless it is a master that is still waiting to learn its role.</summary>
     public QuorumJournalFixture Load(LoadedFiles files, bool keepsStream = true)
     {
         Verdict = Journal.Examine(files);
@@ -70,7 +68,7 @@ internal sealed class QuorumJournalFixture
         Journal.Marked();
     }
 
-    /// <summary>The node gets 100 bytes of writes, and its files have everything.</summary>
+    /// <summary>Simulates 100 bytes of writes on the node. Unless the durability level is memory only, they also count as stored in its files.</summary>
     public void Write(DurabilityLevel by)
     {
         History.Buffer.Append(new byte[100]);

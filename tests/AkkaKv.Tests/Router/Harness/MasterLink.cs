@@ -29,7 +29,7 @@ internal sealed class MasterLink : ISessionHost
 
     public void OutputReady()
     {
-        // No notification is needed: each call of Work checks the output.
+        // Nothing to do: this fake checks for new output every time its Work method runs.
     }
 
     public void Close(string reason) => _isClosing = true;

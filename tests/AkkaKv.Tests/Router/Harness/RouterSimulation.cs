@@ -118,7 +118,7 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
         return Replace(shard);
     }
 
-    /// <summary>Begins to move a key's slot. Only the router is notified, so that the source does not hold requests.</summary>
+    /// <summary>Begins to move a key's hash slot to another shard. Only the router is notified, so that the source master does not delay requests for the slot.</summary>
     public void BeginMove(string key, int to)
     {
         var slot = KeySlot.Of(Encoding.ASCII.GetBytes(key));
@@ -211,7 +211,7 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
 
     void IRouterHost.Warn(string message)
     {
-        // Ignored: the tests check the effect on the client instead.
+        // Warnings are ignored, because the tests check what the client sees instead.
     }
 
     private TestMaster AddNode(string shard, bool isTrusted)
