@@ -121,7 +121,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Records the time and traffic of each command.</summary>
     internal CommandCallRecorder Calls { get; }
 
-    /// <summary>The pub/sub channels and their subscribers.</summary>
+    /// <summary>The pub/sub channels and the clients that subscribe to them.</summary>
     public PubSubHub PubSub { get; }
 
     /// <summary>The keys tracked for client-side caching (CLIENT TRACKING).</summary>
@@ -162,7 +162,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Applies changes of slot ownership to sessions and keys.</summary>
     public SlotOwnership Slots { get; }
 
-    /// <summary>Keys of slots that this shard does not have.</summary>
+    /// <summary>Manages the keys stored here in hash slots that this shard does not own.</summary>
     internal ForeignSlotKeys ForeignKeys { get; }
 
     /// <summary>Tracks which writes in the replication stream belong to a slot move.</summary>
@@ -191,7 +191,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Removes expired keys.</summary>
     public ExpiryPolicy Expiry { get; }
 
-    /// <summary>Background work that must keep pace with the requests.</summary>
+    /// <summary>Runs the background work that must not fall behind while the engine is busy with requests.</summary>
     internal BackgroundWork BackgroundWork { get; }
 
     /// <summary>Runs Lua scripts and functions.</summary>
@@ -243,7 +243,7 @@ public sealed class CommandEngine : IDisposable
 
     internal CommandRow PingRow { get; }
 
-    /// <summary>Closes the Lua states and frees the search indexes. The store belongs to the host.</summary>
+    /// <summary>Closes the Lua states and frees the search indexes. Does not dispose of the key store, which the engine's creator owns.</summary>
     public void Dispose()
     {
         Scripts.Dispose();
@@ -295,17 +295,14 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Whether <paramref name="session"/> still has to authenticate, so that the parser applies stricter size limits.</summary>
     public bool MustAuthenticate(ClientSession session) => !session.IsAuthenticated && !Access.Default.IsOpen;
 
-    /// <summary>Prefetches the memory that the next requests of <paramref name="session"/> will touch. Useful from two requests on; changes nothing.</summary>
+    /// <summary>Prefetches into the CPU cache the memory that the next requests of <paramref name="session"/> will access. It helps only when at least two requests are pending, and changes no state.</summary>
     /// <param name="session">The session that sent the requests.</param>
     /// <param name="batch">The connection's pending requests.</param>
     /// <param name="first">The index of the next request.</param>
-    /// <returns>The index of the request before which to prefetch again.</returns>
+    /// <returns>The index of the request at which the caller should prefetch again, before executing it.</returns>
     public int LookAhead(ClientSession session, RequestBatch batch, int first) => _lookAhead.At(Store[session.DatabaseIndex], session.Commands, batch, first);
 
-    /// <summary>
-    /// Prefetches for requests of several connections that use the database of <paramref name="session"/>; at most as many as <see cref="UpcomingRequests"/>
-    /// holds.
-    /// </summary>
+    /// <summary>Prefetches the keys of requests from several connections, which all use the database of <paramref name="session"/>. Takes at most as many requests as <see cref="UpcomingRequests"/> holds.</summary>
     public void LookAhead(ClientSession session, ReadOnlySpan<Arguments> requests) => _lookAhead.At(Store[session.DatabaseIndex], session.Commands, requests);
 
     /// <inheritdoc cref="Execution.RequestPrefetcher.AtKeys"/>
@@ -348,7 +345,7 @@ public sealed class CommandEngine : IDisposable
             traffic.ReplyBytes += Math.Max(0, session.Output.Length - replied);
             if (AwaitedKeys.HasReady)
             {
-                // The clock is frozen inside a transaction or script. A key that expired meanwhile must not serve a blocked client.
+                // Add the command's run time to the clock, which is frozen during a transaction or script. A key that expired meanwhile must not be used to serve a blocked client.
                 ServeAwaitedKeys(nowMs + _runner.ElapsedMs);
             }
 
@@ -406,7 +403,7 @@ public sealed class CommandEngine : IDisposable
         }
     }
 
-    /// <summary>The text of INFO EVERYTHING, outside of any command.</summary>
+    /// <summary>Returns the text of INFO EVERYTHING, for callers that are not executing a command.</summary>
     public string Describe(long nowMs) => InfoCommand.Everything(new CommandContext(this) { NowMs = nowMs });
 
     /// <summary>
@@ -419,7 +416,7 @@ public sealed class CommandEngine : IDisposable
         _runner.HasBlocked = true;
     }
 
-    /// <summary>Unblocks a session whose reply has been written. Its host is notified when the running command ends.</summary>
+    /// <summary>Unblocks a client session whose reply has been written. The session's connection is notified when the running command ends.</summary>
     internal void Unblock(ClientSession session) => Waiting.Finish(session);
 
     /// <summary>

@@ -29,7 +29,7 @@ internal static partial class NodeLog
     [LoggerMessage(8, LogLevel.Warning, "{Names} in {DataDir} is not loaded: this node's files are in {Directory}. To load it, stop the node and put it there")]
     public static partial void DataNotLoaded(ILogger log, string names, string dataDir, string directory);
 
-    /// <summary>The node has no data, but other nodes' directories in the same data directory do.</summary>
+    /// <summary>Warns that this node's directory has no data files, while other nodes' directories under the same data directory do.</summary>
     [LoggerMessage(9, LogLevel.Warning,
         "There are no data in {Directory}. {DataDir} has data of other nodes: {Others}. To load one of them, set akkakv.name to the name of its directory")]
     public static partial void DataOfOthers(ILogger log, string directory, string dataDir, string others);
@@ -52,7 +52,7 @@ internal static partial class NodeLog
     [LoggerMessage(14, LogLevel.Warning, "Cannot remove outdated settings from {File}: {Reason}. Send CONFIG REWRITE when the disk works again")]
     public static partial void RewriteNotDropped(ILogger log, string file, string reason);
 
-    /// <summary>Several servers were started from one directory.</summary>
+    /// <summary>Warns that several servers were started in the same directory and would overwrite each other's files.</summary>
     [LoggerMessage(
         12, LogLevel.Warning, "Another server has its files in {Directory}, too. They overwrite each other's {FileName}: give each its own dir or dbfilename")]
     public static partial void DirectoryShared(ILogger log, string directory, string fileName);

@@ -13,7 +13,7 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>Creates a value of the given elements.</summary>
     public HoconValue(List<IHoconElement> values) => Values = values;
 
-    /// <summary>The concatenated elements.</summary>
+    /// <summary>The elements that are concatenated to form this HOCON value.</summary>
     public List<IHoconElement> Values { get; }
 
     /// <summary>Whether the HOCON value has no element, or only an empty object.</summary>
@@ -27,7 +27,7 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>True if an element is a substitution.</summary>
     internal bool HasSubstitution => Values.Exists(v => v is HoconSubstitution);
 
-    /// <summary>The type of the elements. Each is evaluated only once; otherwise a chain of references would take exponential time.</summary>
+    /// <summary>The HOCON type shared by the value's concatenated elements, or <c>Mixture</c> if they differ. Each element's type is computed only once, because a chain of substitutions would otherwise take exponential time.</summary>
     internal HoconKind Kind
     {
         get
@@ -100,7 +100,7 @@ public class HoconValue : IMightBeAHoconObject
 
             merged = merged is null ? next : next.OverFallback(merged);
         }
-        // A value that refers to its previous value already includes it.
+        // Merge the object with the field's previous value, unless it refers to that value through a substitution and so already includes it.
         return merged is not null && !Values.Exists(v => v is HoconSubstitution s && s.ResolvedValue == Prior) && Prior?.GetObject() is { } prior
             ? merged.OverFallback(prior)
             : merged;
@@ -231,10 +231,10 @@ public class HoconValue : IMightBeAHoconObject
         return added;
     }
 
-    /// <summary>Whether the value consists of optional substitutions that found nothing, with no previous value to fall back on.</summary>
+    /// <summary>Whether the HOCON value consists only of optional substitutions whose paths are undefined, and the field has no previous value to fall back on.</summary>
     internal bool IsNothing => OnlyFoundNothing && (Prior is null || Prior.IsNothing);
 
-    /// <summary>Whether the value consists only of optional substitutions that found nothing.</summary>
+    /// <summary>Whether the HOCON value consists only of optional substitutions (<c>${?path}</c>) whose paths are undefined.</summary>
     internal bool OnlyFoundNothing =>
         HasSubstitution && Values.TrueForAll(v => v is HoconSubstitution { ResolvedValue: null } or HoconLiteral { IsSeparator: true });
 

@@ -70,7 +70,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     /// <summary>Bytes of native memory taken from the operating system.</summary>
     public long ReservedBytes => Heap.ReservedBytes;
 
-    /// <summary>Starts counting keys by group, including the existing keys.</summary>
+    /// <summary>Starts counting the database's keys per hash slot, including the existing keys. A null argument stops the counting.</summary>
     public void Group(KeySlotGrouping? grouping)
     {
         if (Groups?.Grouping == grouping)
@@ -116,7 +116,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
         }
     }
 
-    /// <summary>Takes an entry out of the table and the expiry index, without freeing it.</summary>
+    /// <summary>Removes a key's entry from the database's hash table and expiry index, without freeing its memory.</summary>
     public void TakeOut(ulong hash, Slot slot)
     {
         var entry = slot.Entry;
@@ -163,7 +163,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
 
     public void Dispose()
     {
-        // The owner and a snapshot may dispose concurrently on different threads.
+        // Decrement the reference count atomically, because the database and a snapshot may release these contents at the same time on different threads.
         if (Interlocked.Decrement(ref _owners) != 0)
         {
             return;

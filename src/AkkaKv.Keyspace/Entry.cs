@@ -101,10 +101,8 @@ public readonly unsafe struct Entry
     }
 }
 
-/// <summary>
-/// Called with each entry that an iteration finds. It must not change the database, except where the iteration says so.
-/// </summary>
+/// <summary>A callback for each key that an iteration over a database visits. It must not change the database, unless the iterating method explicitly allows that.</summary>
 /// <param name="state">The state that the caller passed to the iteration.</param>
-/// <param name="entry">The entry, valid during the call.</param>
+/// <param name="entry">The key and value being visited; valid only until the callback returns.</param>
 public delegate void EntryVisitor<TState>(ref TState state, Entry entry)
     where TState : allows ref struct;

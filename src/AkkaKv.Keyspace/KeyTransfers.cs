@@ -31,7 +31,7 @@ public static class KeyTransfers
             return true;
         }
 
-        // Allocate first, so that nothing has changed if memory runs out.
+        // Allocate the renamed key's entry before changing anything, so that running out of memory leaves the database unchanged.
         var overwritten = contents.Table.Find(to, toHash);
         contents.Marks.BeforeChange(source);
         if (overwritten.Exists)
@@ -100,7 +100,7 @@ public static class KeyTransfers
 
         if (source.IsStructured)
         {
-            // A structured value must be copied, because its blocks belong to the source database's heap.
+            // A value that spans several memory blocks must be copied to the other database, because those blocks belong to the source database's heap.
             var copy = Copy(source, key, target.Contents.Heap, contents.Hasher);
             contents.TakeOut(hash, slot);
             contents.Reclaimer.Free(source);

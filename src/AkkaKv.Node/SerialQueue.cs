@@ -2,19 +2,16 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node;
 
-/// <summary>
-/// Runs steps one at a time, in the order in which they were posted, for state that no actor can own because it outlives the actor systems. Safe from any
-/// thread.
-/// </summary>
-/// <param name="workers">The worker threads that run the steps, so that a step never runs inside <see cref="Post"/>.</param>
-/// <param name="failed">Receives the exception of a step, before the next step runs.</param>
+/// <summary>Runs queued actions one at a time, in order. It protects state that no actor can own, because that state outlives the actor systems. Thread-safe.</summary>
+/// <param name="workers">The worker threads that run the queued actions, so that an action never runs inside <see cref="Post"/>.</param>
+/// <param name="failed">Receives the exception that a queued action throws, before the next action runs.</param>
 public sealed class SerialQueue(IWorkers workers, Action<Exception> failed)
 {
     private readonly Queue<Action> _steps = new();
     private readonly Lock _gate = new();
     private bool _isRunning;
 
-    /// <summary>Runs a step after those that were posted before it.</summary>
+    /// <summary>Queues an action to run after all actions that were queued before it.</summary>
     public void Post(Action step)
     {
         lock (_gate)
@@ -30,7 +27,7 @@ public sealed class SerialQueue(IWorkers workers, Action<Exception> failed)
         workers.Run(RunSteps);
     }
 
-    /// <summary>Posts a step after a delay. Disposing the result cancels it, unless it has been posted already.</summary>
+    /// <summary>Queues an action after a delay. Disposing the result cancels the action, unless it has already been queued.</summary>
     public IDisposable PostAfter(TimeSpan delay, Action step) => workers.RunAfter(delay, () => Post(step));
 
     private void RunSteps()

@@ -9,7 +9,7 @@ public enum ProcessLiveness
     /// <summary>The process exists, though it may be stopped.</summary>
     Present,
 
-    /// <summary>The process has ended, or runs elsewhere.</summary>
+    /// <summary>The probed process has ended, or does not run on this machine.</summary>
     Absent,
 }
 

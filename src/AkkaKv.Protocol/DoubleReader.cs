@@ -43,10 +43,7 @@ public static class DoubleReader
         return Read(text, out value, out bool outOfRange) == text.Length && !outOfRange && !double.IsNaN(value);
     }
 
-    /// <summary>
-    /// Whether every server reads this valid number alike. Those that do not use strtod differ on hexadecimal numbers, leading blanks, zero bytes and the empty
-    /// text.
-    /// </summary>
+    /// <summary>Whether all Redis-compatible servers parse this valid number the same way. Servers that do not use strtod treat hexadecimal numbers, leading blanks, zero bytes and empty text differently.</summary>
     public static bool IsPortable(ReadOnlySpan<byte> text) => !text.IsEmpty && !IsBlank(text[0]) && !text.ContainsAny((byte)'x', (byte)'X', (byte)0);
 
     /// <summary>Parses the longest prefix that is a number. Returns its length, or 0 if there is none.</summary>
@@ -181,7 +178,7 @@ public static class DoubleReader
             exponent += ReadExponent(text.Slice(at + 1, exponentLength - 1));
         }
 
-        // The conversion to a double rounds only once: 64 bits exceed its precision, and the lowest bit stands for the dropped digits.
+        // Set the mantissa's lowest bit if nonzero digits were dropped. The 64-bit mantissa has more precision than a double, so the conversion then rounds once and correctly.
         value = Math.ScaleB((double)(mantissa | (hasMore ? 1ul : 0)), exponent);
         outOfRange = double.IsInfinity(value) || (value == 0 && mantissa != 0);
         return at + exponentLength;

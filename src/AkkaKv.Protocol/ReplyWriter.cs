@@ -18,7 +18,7 @@ public sealed class ReplyWriter(OutputBuffer output)
     // Redis searches only this many bytes for the end of an error code.
     private const int ErrorCodeLengthMax = 30;
 
-    // The magnitude from which a whole number needs more than 17 digits.
+    // Whole numbers of this magnitude or more need more than 17 digits, so they are not formatted as plain integers.
     private const double WholeLimit = 1e17;
 
     private byte[] _lastErrorCode = [];
@@ -186,11 +186,11 @@ public sealed class ReplyWriter(OutputBuffer output)
     /// <summary>Completes <paramref name="open"/> as an array of <paramref name="count"/> items.</summary>
     public void EndArray(in UnfinishedAggregateReply open, long count) => End(open, (byte)'*', count);
 
-    /// <summary>Completes <paramref name="open"/> as a map of <paramref name="count"/> pairs.</summary>
+    /// <summary>Completes the unfinished reply <paramref name="open"/> as a RESP map of <paramref name="count"/> pairs.</summary>
     public void EndMap(in UnfinishedAggregateReply open, long count) =>
         End(open, RespVersion == 2 ? (byte)'*' : (byte)'%', RespVersion == 2 ? count * 2 : count);
 
-    /// <summary>Completes <paramref name="open"/> as a set of <paramref name="count"/> items.</summary>
+    /// <summary>Completes the unfinished reply <paramref name="open"/> as a RESP set of <paramref name="count"/> items.</summary>
     public void EndSet(in UnfinishedAggregateReply open, long count) => End(open, RespVersion == 2 ? (byte)'*' : (byte)'~', count);
 
     /// <summary>
@@ -408,7 +408,7 @@ public sealed class ReplyWriter(OutputBuffer output)
     }
 }
 
-/// <summary>An aggregate reply whose header is not written yet.</summary>
+/// <summary>An array, map or set reply whose length header is written later, once the number of items is known.</summary>
 public readonly struct UnfinishedAggregateReply
 {
     internal UnfinishedAggregateReply(OutputSegment? gap) => Gap = gap;

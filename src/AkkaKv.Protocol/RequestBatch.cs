@@ -8,7 +8,7 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public sealed class RequestBatch
 {
-    // A single huge request must not keep its index arrays for the rest of the connection's life.
+    // Index arrays with more entries than this are dropped when the batch is cleared, so that one huge request does not hold memory for the life of the connection.
     private const int RangesKept = 4096;
 
     private byte[] _buffer = [];
@@ -117,7 +117,7 @@ public sealed class RequestBatch
         _requests[Count++] = new RequestLocation(firstRange, _rangeCount - firstRange, start, rawLength);
     }
 
-    /// <summary>Adds the address of an argument received outside the buffer, after its request's ranges.</summary>
+    /// <summary>Stores the address of an argument that was received into separate memory instead of the input buffer. The address is appended after the request's argument ranges (offset and length).</summary>
     internal void AddAddress(nint address)
     {
         ArgumentRange range = ArgumentRange.OfAddress(address);

@@ -73,7 +73,7 @@ public static class RequestWriter
     {
         if (output is OutputBuffer buffer)
         {
-            // The output buffer gives large writes their own segments.
+            // Call OutputBuffer's own Write method, which puts a large write into a separate segment.
             buffer.Write(bytes);
         }
         else

@@ -8,7 +8,7 @@ public static class ShortestDouble
     /// <summary>A buffer size in bytes that fits the text of any double.</summary>
     public const int MaxLength = 32;
 
-    // The largest whole number that Redis writes with all its digits.
+    // The largest whole-valued double that Redis formats as a plain integer.
     private const double WholeMax = 1L << 62;
 
     // The limits on a number's trailing zeros, decimal places and magnitude that decide whether Redis writes the number with an exponent.
@@ -20,7 +20,7 @@ public static class ShortestDouble
     public static int Format(double value, Span<byte> destination) =>
         value == 0 ? FormatDigits(value, destination) : FormatArgument(double.IsNaN(value) ? Math.Abs(value) : value, destination);
 
-    /// <summary>Writes a number that a script passes to a command; returns the length. Unlike in a reply, zero has no sign and NaN may have one.</summary>
+    /// <summary>Formats a number that a script passes as a command argument, and returns the length. Unlike in replies, negative zero is written without a sign, and NaN may be written with one.</summary>
     public static int FormatArgument(double value, Span<byte> destination) =>
         Math.Abs(value) <= WholeMax && value == (long)value ? FormatInteger((long)value, destination) : FormatDigits(value, destination);
 

@@ -22,10 +22,10 @@ public abstract record ReplicaEffect
         public static readonly StartStream Instance = new();
     }
 
-    /// <summary>The replica's state, as INFO and ROLE show it, has changed.</summary>
+    /// <summary>Tells the host that the replica's synchronisation state, as shown by INFO and ROLE, has changed.</summary>
     public sealed record ReplicaStateChanged(ReplicaState State) : ReplicaEffect;
 
-    /// <summary>The replica has confirmed the stream up to this offset (again).</summary>
+    /// <summary>Tells the host that the replica has confirmed the replication stream up to the given offset. The same offset may be reported repeatedly.</summary>
     public sealed record ReplicaOffsetAcknowledged(long Offset) : ReplicaEffect;
 
     /// <summary>Close the connection to the replica.</summary>

@@ -8,11 +8,11 @@ public static class TakeoverRules
 {
     /// <summary>The error to send the master if the replica refuses; null if it takes over.</summary>
     /// <param name="isMaster">Whether this node is a master.</param>
-    /// <param name="wasInStep">Whether the link has been up at any time since this node began to follow its master.</param>
+    /// <param name="wasInStep">Whether the replication link has been up at any time since this node began to follow its master.</param>
     /// <param name="history">This node's replication history.</param>
-    /// <param name="asked">The master's replication id.</param>
+    /// <param name="asked">The replication id that the master sent in PSYNC FAILOVER.</param>
     /// <param name="offset">The master's offset.</param>
-    /// <param name="asking">The master's handshake.</param>
+    /// <param name="asking">The REPLCONF options that the master sent before PSYNC FAILOVER.</param>
     public static string? Refusal(bool isMaster, bool wasInStep, ReplicationHistory history, ReplicationId asked, long offset, ReplicaHandshake asking)
     {
         if (isMaster)

@@ -71,7 +71,7 @@ public sealed record SentinelTimings
     /// </summary>
     public long FutilePauseFactor { get; init; } = 2;
 
-    /// <summary>How long a master whose script was killed is given to answer, before it is replaced.</summary>
+    /// <summary>After the sentinel has killed a master's long-running script, how long it waits for the master to answer before failing it over.</summary>
     public long ScriptKillGraceMs { get; init; } = 1_000;
 
     /// <summary>How long a leader waits for every replica's newest offset before it chooses among those that answered.</summary>
@@ -92,7 +92,7 @@ public sealed record SentinelTimings
     /// <summary>How long a replica may still take over after the old master has exited, because the takeover request may be in transit.</summary>
     public long HandoverGraceMs { get; init; } = 250;
 
-    /// <summary>Pause after a failover that found no replica to promote, unless one appears earlier.</summary>
+    /// <summary>How long to wait before retrying a failover that found no replica to promote. The wait ends early if a suitable replica appears.</summary>
     public long NoReplicaPauseMs { get; init; } = 10_000;
 
     /// <summary>

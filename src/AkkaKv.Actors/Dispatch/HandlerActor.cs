@@ -20,7 +20,7 @@ public abstract class HandlerActor : UntypedActor
     /// </summary>
     private protected virtual bool SurvivesExceptions => false;
 
-    /// <summary>Called after a handler has thrown and the actor keeps running.</summary>
+    /// <summary>Lets the actor repair its state after a message handler has thrown. Called only if the actor survives exceptions instead of being restarted.</summary>
     private protected virtual void Recover()
     {
     }

@@ -5,7 +5,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>The <see cref="HeartbeatLink"/> of an actor system to each other node.</summary>
+/// <summary>Holds an actor system's heartbeat connections: one <see cref="HeartbeatLink"/> for each other node.</summary>
 internal sealed class HeartbeatLinks(ExtendedActorSystem system) : IExtension
 {
     private readonly ConcurrentDictionary<Address, HeartbeatLink> _links = new();
@@ -13,7 +13,7 @@ internal sealed class HeartbeatLinks(ExtendedActorSystem system) : IExtension
     /// <summary>The heartbeat links of an actor system.</summary>
     public static HeartbeatLinks Of(ActorSystem system) => system.WithExtension<HeartbeatLinks, HeartbeatLinksExtensionId>();
 
-    /// <summary>Whether a message is sent in heartbeat frames: the small periodic messages, and the failover messages that are interleaved with them.</summary>
+    /// <summary>Whether a message travels over the heartbeat connection between nodes. That is true of the small periodic messages and of the failover messages sent between them.</summary>
     public static bool Carries(object message) =>
         message is PeerMessage or LeaseMessage or DataNodeStatus or NodeAnnouncement or MasterChanged or HandoverNotice or KeyspaceBusyNotice or ShardLoadReport
             or MembershipRequest;

@@ -19,7 +19,7 @@ internal sealed class Checkpoint(HostPort master, string replicationId, long off
     /// <inheritdoc cref="CheckpointRound.StartedAt"/>
     public long AskedAt { get; } = round.StartedAt;
 
-    /// <summary>The master's clock minus ours.</summary>
+    /// <summary>How many milliseconds the master's clock is ahead of the backup tool's clock.</summary>
     public long ClockSkewMs { get; init; }
 
     /// <summary>Whether the master supports CHECKPOINT.</summary>

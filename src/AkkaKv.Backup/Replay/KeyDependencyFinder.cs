@@ -4,10 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>
-/// Searches a log for the keys from which the keys of a <see cref="KeySelection"/> are derived, as by RENAME. It keeps the key names of all such commands in
-/// memory, so it runs only when a replay lacks such a key.
-/// </summary>
+/// <summary>Scans a backup's replication log for the source keys of commands, such as RENAME, that write keys of a <see cref="KeySelection"/>. The scan keeps the key names of all such commands in memory, so it runs only when a replay finds a source key missing.</summary>
 internal sealed class KeyDependencyFinder(KeySelection selection)
 {
     private readonly ReplicationCommandAssembler _buffer = new();

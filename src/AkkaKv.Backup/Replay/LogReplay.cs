@@ -11,15 +11,15 @@ internal sealed class LogReplay(SelectedKeyWriter writer, ReplayStreamState star
     private bool _isInTransaction;
     private bool _hasUnexpectedSwap;
 
-    /// <summary>Slots to clear before the next write. Valkey flushes them one by one, and each clearing scans the target.</summary>
+    /// <summary>The hash slots whose keys must be deleted on the restore target before the next write. They are collected because Valkey's stream flushes slots one at a time, and each deletion scans the target's keys.</summary>
     private SlotSet _trimmed = SlotSet.None;
 
     public ReplayStreamState State { get; private set; } = start;
 
-    /// <summary>Whether the selected keys must be rebuilt from the base snapshot. Nothing more is written then.</summary>
+    /// <summary>Whether the log replay cannot continue, so that the keys selected for the restore must be rebuilt from the base snapshot. The replay then writes nothing more.</summary>
     public bool IsStuck => _hasUnexpectedSwap || writer.LacksInput;
 
-    /// <summary>Whether the log had a flush, which may have dropped the target's search indexes.</summary>
+    /// <summary>Whether the replayed log contained a flush command, which may have dropped the search indexes on the server being restored.</summary>
     public bool HasFlushed { get; private set; }
 
     public async Task RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> log, CancellationToken stop)

@@ -43,10 +43,10 @@ internal sealed class AclUserRestorer
     /// <summary>The names of the users that are not restored, each with the reason in parentheses.</summary>
     public List<string> Skipped { get; } = [];
 
-    /// <summary>A warning if the target could not save the users; otherwise null.</summary>
+    /// <summary>A warning for the operator if the restored server could not save the ACL users to its ACL file; otherwise null.</summary>
     public string? Warning { get; private set; }
 
-    /// <summary>Sends the users to the target. Safe to repeat.</summary>
+    /// <summary>Creates or updates the backup's ACL users on the server being restored. Safe to repeat.</summary>
     public async Task ApplyAsync(IReplayTarget target, CancellationToken stop)
     {
         if (_commands.Count == 0)

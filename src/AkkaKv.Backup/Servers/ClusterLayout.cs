@@ -6,7 +6,7 @@ namespace AkkaKv.Backup.Servers;
 /// The masters of a cluster, as one node saw them. It may be out of date, so each master's own report of its role and slots takes precedence.
 /// </summary>
 /// <param name="Masters">The master of each shard, including shards without slots.</param>
-/// <param name="HasCheckpoints">Whether the servers support CHECKPOINT. Redis, Valkey and earlier releases do not.</param>
+/// <param name="HasCheckpoints">Whether the servers support AkkaKv's CHECKPOINT command. Redis, Valkey and earlier AkkaKv releases do not.</param>
 /// <param name="IsSharded">Whether the servers are in cluster mode.</param>
 /// <param name="ClusterId">The id of an AkkaKv cluster; empty if there is none.</param>
 internal sealed record ClusterLayout(IReadOnlyList<ShardMaster> Masters, bool HasCheckpoints, bool IsSharded, string ClusterId);

@@ -3,7 +3,7 @@ namespace AkkaKv.Backup.Stores;
 /// <summary>
 /// The storage for an archive's files. A file appears whole and durable or not at all, and never changes. Names are relative, with "/" between their parts.
 /// </summary>
-/// <remarks>Each call is one attempt, fails with a <see cref="BackupException"/>, and may be repeated.</remarks>
+/// <remarks>The storage methods do not retry. A failed call throws a <see cref="BackupException"/>, and the caller may repeat it.</remarks>
 internal interface IArchiveStore
 {
     /// <summary>The archive's path or URL, for messages.</summary>
@@ -15,7 +15,7 @@ internal interface IArchiveStore
     /// <summary>Creates a file. Returns false if the name is taken.</summary>
     Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken stop);
 
-    /// <summary>Begins a file of any size, whose name no other writer uses.</summary>
+    /// <summary>Starts uploading a file of any size to the backup archive. No other writer may use the same file name.</summary>
     IUpload BeginUpload(string name);
 
     /// <summary>Opens a file for reading at an offset. Returns null if the file is missing.</summary>
@@ -34,7 +34,7 @@ internal sealed record FolderEntries(IReadOnlyList<string> Files, IReadOnlyList<
 /// <summary>A file that is written in parts, one call at a time.</summary>
 internal interface IUpload
 {
-    /// <summary>Whether a failure has lost earlier parts, so that repeating the call cannot help.</summary>
+    /// <summary>Whether a failure has destroyed parts that were already uploaded, so that retrying the failed call cannot complete the upload.</summary>
     bool IsLost { get; }
 
     /// <summary>The size that an upload part must have, unless it is the last part. The first part has index 0.</summary>

@@ -13,7 +13,7 @@ public sealed class ByteKeyComparer : IEqualityComparer<byte[]>, IAlternateEqual
 
     public int GetHashCode([DisallowNull] byte[] key) => GetHashCode(key.AsSpan());
 
-    // HashCode is seeded per process, so clients cannot choose names that collide.
+    // .NET's HashCode has a random seed in each process, so clients cannot choose names whose hashes collide.
     public int GetHashCode(ReadOnlySpan<byte> key)
     {
         var hash = default(HashCode);

@@ -15,14 +15,14 @@ public sealed class Propagation
     /// <summary>Arguments of at least this length are appended to the stream directly, without an intermediate copy.</summary>
     private const int PieceMin = 4 * 1024;
 
-    /// <summary>The buffer capacity that is kept between commands for numeric arguments that are rewritten in decimal before they are propagated.</summary>
+    /// <summary>Some numeric arguments are rewritten in decimal before a command is replicated. This is the largest capacity that the table of such arguments keeps between commands.</summary>
     private const int RespelledKeptMax = 64;
 
     private readonly IReplicationStream _stream;
     private readonly IReplicationControl _replication;
     private readonly bool _areRenamed;
 
-    // The encoded commands that the running request will propagate, if there are several.
+    // Buffers the encoded commands that the running request will send to the replication stream, if it sends more than one.
     private readonly OutputBuffer _pending = new();
     private readonly OutputBuffer _scratch = new();
     private int _pendingCount;
@@ -30,7 +30,7 @@ public sealed class Propagation
     // The numeric arguments to rewrite in decimal before the command is propagated, by argument position. Used only in Mode.Respelled.
     private readonly Dictionary<int, double> _respelled = [];
 
-    // The length of the pending output when the running command began.
+    // The number of bytes that were already buffered for the replication stream when the running command began.
     private long _lengthBefore;
     private int _countBefore;
     private int _selected = -1;
@@ -80,7 +80,7 @@ public sealed class Propagation
     /// <summary>Whether a script has turned propagation off.</summary>
     internal bool IsSuspended { get; set; }
 
-    /// <summary>The buffer that receives a SELECT needed before the next command to propagate. The first SELECT goes before MULTI, as in Redis.</summary>
+    /// <summary>The buffer to write a SELECT to, if the next replicated command needs one. The SELECT for the first command goes into a separate buffer, so that it precedes MULTI, as in Redis.</summary>
     private OutputBuffer BeforeNextPending => _pendingCount == 0 ? _scratch : _pending;
 
     internal void BeginCommand()
@@ -91,7 +91,7 @@ public sealed class Propagation
         _countBefore = _pendingCount;
     }
 
-    /// <summary>Drops the possibly incomplete output of a command that failed with an internal error. Returns whether there was any.</summary>
+    /// <summary>Discards what a command that failed with an internal error had buffered for the replication stream, since that may be incomplete. Returns whether it had buffered anything.</summary>
     internal bool Abandon()
     {
         bool hasBegun = _pending.Length > _lengthBefore;
@@ -99,15 +99,12 @@ public sealed class Propagation
         _pendingCount = _countBefore;
         _mode = PropagationMode.Never;
 
-        // A SELECT may have been dropped with the failed command's output.
+        // Make the next replicated command start with SELECT, because a SELECT may have been discarded with the failed command's output.
         ForgetSelectedDatabase();
         return hasBegun;
     }
 
-    /// <summary>
-    /// Propagates the running command's effects without MULTI/EXEC. For example, the expired keys that SCAN removes need not vanish atomically. Has no effect
-    /// inside a transaction or script.
-    /// </summary>
+    /// <summary>Sends the running command's effects to the replication stream without wrapping them in MULTI/EXEC. For example, the expired keys that SCAN removes need not be deleted atomically. Has no effect inside a transaction or script.</summary>
     internal void SendSeparately() => _areUnrelated = !_grouping;
 
     /// <summary>Does not propagate the running command itself, only commands added with <see cref="Add(int, int)"/>.</summary>
@@ -134,10 +131,7 @@ public sealed class Propagation
     /// <summary>Sends the running command to replicas but not to the AOF, because it changes no data (PUBLISH).</summary>
     internal void ForceToReplicas() => _mode = PropagationMode.ToReplicas;
 
-    /// <summary>
-    /// Starts a group (EXEC, a script) that is propagated atomically at <see cref="EndGroup"/>. Returns false inside another group, whose end then covers this
-    /// one.
-    /// </summary>
+    /// <summary>Starts collecting the writes of a transaction or script, which <see cref="EndGroup"/> then replicates atomically. Returns false if an enclosing transaction or script is already collecting; the writes are then replicated when that one ends.</summary>
     internal bool BeginGroup()
     {
         bool begins = !_grouping;
@@ -151,9 +145,7 @@ public sealed class Propagation
         Flush();
     }
 
-    /// <summary>
-    /// Begins a command to propagate, with <paramref name="argumentCount"/> arguments that are then added by <see cref="AddArgument(ReadOnlySpan{byte})"/>.
-    /// </summary>
+    /// <summary>Begins a command for the replication stream. The caller then adds its <paramref name="argumentCount"/> arguments with <see cref="AddArgument(ReadOnlySpan{byte})"/>.</summary>
     internal void Add(int database, int argumentCount) => Add(database, argumentCount, IsEnabled);
 
     /// <summary>

@@ -15,7 +15,7 @@ internal sealed record CachedScript(string Name, int Reference, ScriptFlags Flag
     /// <summary>The estimated overhead of a cache entry, excluding the source.</summary>
     private const int EntryBytes = 160;
 
-    /// <summary>The memory of the source and its cache entry.</summary>
+    /// <summary>The bytes of memory used by the script's source code and its cache entry.</summary>
     public int Bytes => Source.Length + EntryBytes;
 
     /// <summary>Whether the script has been sent to the replicas.</summary>
@@ -102,7 +102,7 @@ internal sealed class ScriptCache(IScriptHost host, ServerSettings settings)
         return script;
     }
 
-    /// <summary>Removes all scripts. Returns the Lua state for the caller to dispose; null if there was none.</summary>
+    /// <summary>Removes all cached scripts. Returns their Lua interpreter state, which the caller must dispose of, or null if none had been created.</summary>
     public IDisposable? Clear()
     {
         LuaRuntime? old = _lua;

@@ -55,7 +55,7 @@ internal readonly record struct Shebang(ScriptFlags Flags, int Length, string? E
         return new Shebang(flags, length, null);
     }
 
-    /// <summary>The length of the first line, excluding the line end; -1 if there is no line end. A zero byte ends the text, as in C.</summary>
+    /// <summary>Returns the length of a script's first line without its line end; -1 if there is no line end. A zero byte ends the script, as in C.</summary>
     public static int LengthOf(ReadOnlySpan<byte> source)
     {
         int end = source.IndexOfAny((byte)'\n', (byte)0);

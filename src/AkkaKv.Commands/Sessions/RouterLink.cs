@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Sessions;
 
-/// <summary>What a router uses a connection for.</summary>
+/// <summary>The purpose of a connection from a router to a data node.</summary>
 public enum RouterLinkRole
 {
     /// <summary>The router's connection is shared by many clients, or used by the router itself.</summary>
@@ -24,7 +24,7 @@ public sealed class RouterLink(string address, string localAddress)
     /// <summary>The router's address that the client connected to.</summary>
     public string LocalAddress => localAddress;
 
-    /// <summary>What the connection is used for.</summary>
+    /// <summary>Whether the router shares this connection among clients or dedicates it to one.</summary>
     public RouterLinkRole Role { get; internal set; }
 
     /// <summary>Whether the router is replaying a command that another master has already accepted.</summary>

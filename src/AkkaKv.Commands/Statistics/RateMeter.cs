@@ -8,7 +8,7 @@ public sealed class RateMeter
     private long _lastCount;
     private long _lastMs;
 
-    /// <summary>The counter's recent increase per second.</summary>
+    /// <summary>The counter's average increase per second over the recent samples.</summary>
     public long PerSecond { get; private set; }
 
     /// <summary>Discards all samples of the rate.</summary>

@@ -14,7 +14,7 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
     /// <summary>The largest block size that is cached.</summary>
     private const nuint SizeMax = 16 * 1024 * 1024;
 
-    /// <summary>The most bytes that the cache holds.</summary>
+    /// <summary>The most bytes that the cache of freed large memory blocks holds.</summary>
     private const nuint BytesMax = 64 * 1024 * 1024;
 
     /// <summary>Cached block sizes are rounded to eight evenly spaced steps between one power of two and the next.</summary>
@@ -27,7 +27,7 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
     /// <summary>The low-water mark of cached bytes since the last release, which is the amount that the cache did not need.</summary>
     private nuint _leastBytes;
 
-    /// <summary>The actual block size for a request of <paramref name="size"/> bytes. Untouched pages take no memory.</summary>
+    /// <summary>Rounds a requested <paramref name="size"/> up to the block size that is allocated. The extra pages use no physical memory until they are touched.</summary>
     public static nuint RoundUp(nuint size)
     {
         if (size < SizeMin)
@@ -110,9 +110,7 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
         source.Free(block);
     }
 
-    /// <summary>
-    /// Releases an eighth of the bytes unused since the last call, largest blocks first. Call a few times a second. The thread pool does the freeing.
-    /// </summary>
+    /// <summary>Frees an eighth of the cached bytes that have stayed unused since the last call, largest blocks first, on the thread pool. Call this method a few times a second.</summary>
     public void ReleaseSome()
     {
         if (_bytes == 0)

@@ -45,7 +45,7 @@ internal sealed unsafe class MemoryReserve(MemorySource source) : IDisposable
         }
     }
 
-    /// <summary>Returns the reserve to the system.</summary>
+    /// <summary>Returns the emergency memory reserve to the operating system.</summary>
     public void Dispose()
     {
         while (_chunks.TryPop(out var chunk))
@@ -67,7 +67,7 @@ internal sealed unsafe class MemoryReserve(MemorySource source) : IDisposable
         }
         catch (OutOfMemoryException)
         {
-            // The memory reserve stays incomplete; the next check tries to refill it again.
+            // The system is still out of memory, so leave the emergency reserve partly filled. The next check tries to refill it again.
         }
     }
 }

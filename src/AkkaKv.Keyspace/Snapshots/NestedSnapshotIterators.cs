@@ -3,13 +3,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>
-/// Iterates over a stream's consumer groups, or a group's consumers, for a snapshot. Each group or consumer needs its own nested iterator, which is created
-/// when the snapshot reaches it or just before it changes. A "visited" bit in the group or consumer records that its iterator was created.
-/// </summary>
+/// <summary>Iterates over a stream's consumer groups, or a group's consumers, for a snapshot. Each group or consumer gets a nested iterator when the snapshot reaches it, or just before it changes. A "visited" bit in the group or consumer prevents a second iterator from being created.</summary>
 /// <param name="heap">The heap that holds the stream's groups or consumers.</param>
 /// <param name="bit">The bit that this snapshot uses in each entry to record that it has visited the entry.</param>
-/// <param name="begin">Begins the snapshot iteration over one group or consumer in its current state.</param>
+/// <param name="begin">Creates the snapshot iterator for one consumer group or consumer, from its current state.</param>
 internal sealed class NestedSnapshotIterators<TWalk>(NativeHeap heap, byte bit, Func<EntryBlock, TWalk> begin)
     where TWalk : PendingEntriesSnapshotIterator
 {
@@ -44,7 +41,7 @@ internal sealed class NestedSnapshotIterators<TWalk>(NativeHeap heap, byte bit, 
         return _waiting.TryDequeue(out next) || !_isScanned;
     }
 
-    /// <summary>Stops tracking the snapshot iteration of a group or consumer that has been visited or is about to be freed.</summary>
+    /// <summary>Drops the snapshot iterator of a consumer group or consumer that has been fully visited or is about to be freed.</summary>
     public unsafe void Forget(TWalk walk) => _begun.Remove((nint)walk.Element.Address);
 
     private unsafe void BeginIfUnseen(EntryBlock element)

@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// <summary>The kinds of parts in which a snapshot reports a consumer group of a large stream, in order.</summary>
 public enum StreamGroupPartKind
 {
-    /// <summary>This step of the snapshot found no part of the consumer group.</summary>
+    /// <summary>The snapshot iterator has nothing to report about the consumer group in this call.</summary>
     None,
 
     /// <summary>The start of a consumer group: its name, its read position, and its number of pending entries in <see cref="StreamGroupPart.Count"/>.</summary>
@@ -14,10 +14,10 @@ public enum StreamGroupPartKind
     /// <summary>The next batch of the consumer group's pending entries.</summary>
     Pending,
 
-    /// <summary>The end of the group's pending entries; <see cref="StreamGroupPart.Count"/> consumers follow.</summary>
+    /// <summary>Marks the end of a consumer group's pending entries in the snapshot. <see cref="StreamGroupPart.Count"/> is the number of consumers that follow.</summary>
     Consumers,
 
-    /// <summary>A consumer begins: its name, its last-seen time, and its number of pending deliveries as <see cref="StreamGroupPart.Count"/>.</summary>
+    /// <summary>The start of a stream consumer in the snapshot: its name, its last-seen time, and its number of pending entries in <see cref="StreamGroupPart.Count"/>.</summary>
     Consumer,
 
     /// <summary>The next batch of the consumer's pending entries.</summary>
@@ -28,11 +28,11 @@ public enum StreamGroupPartKind
     /// </summary>
     NackedCount,
 
-    /// <summary>The next entries that XNACK released, in the order of their release.</summary>
+    /// <summary>The next batch of a consumer group's pending entries that XNACK released, in the order of their release.</summary>
     Nacked,
 }
 
-/// <summary>A part of a consumer group as it was when the snapshot began; valid during the call.</summary>
+/// <summary>A piece of a stream consumer group's state as of the start of a snapshot. Valid only during the callback that receives it.</summary>
 public readonly ref struct StreamGroupPart
 {
     internal StreamGroupPart(StreamGroupPartKind kind)
@@ -40,25 +40,25 @@ public readonly ref struct StreamGroupPart
         Kind = kind;
     }
 
-    /// <summary>Which part of the consumer group this snapshot part is.</summary>
+    /// <summary>What this piece of a consumer group's snapshot contains, such as the group's header, a consumer or a batch of pending entries.</summary>
     public StreamGroupPartKind Kind { get; }
 
     /// <summary>The name of the group or consumer.</summary>
     public ReadOnlySpan<byte> Name { get; internal init; }
 
-    /// <summary>How many pending entries or consumers follow this part of the consumer group.</summary>
+    /// <summary>The number of pending entries or consumers that the snapshot reports next for this consumer group.</summary>
     public long Count { get; internal init; }
 
-    /// <summary>The last entry that was delivered to the group.</summary>
+    /// <summary>The id of the last stream entry that was delivered to the consumer group.</summary>
     public StreamId LastId { get; internal init; }
 
-    /// <summary>How many entries the group has read, or <see cref="StreamGroup.UnknownRead"/>.</summary>
+    /// <summary>The number of stream entries that the consumer group has read, or <see cref="StreamGroup.UnknownRead"/> if unknown.</summary>
     public long EntriesRead { get; internal init; }
 
     /// <summary>When the consumer was last seen, Unix milliseconds.</summary>
     public long SeenAtMs { get; internal init; }
 
-    /// <summary>See <see cref="StreamConsumer.ActiveAtMs"/>.</summary>
+    /// <summary>When the consumer last received an entry to acknowledge, in Unix milliseconds; see <see cref="StreamConsumer.ActiveAtMs"/>.</summary>
     public long ActiveAtMs { get; internal init; }
 
     /// <summary>A batch of pending entries, in id order unless they were released by XNACK.</summary>

@@ -43,7 +43,7 @@ internal static class CanonicalInteger
     public static int LengthOf(long value)
     {
         var magnitude = value < 0 ? 0 - (ulong)value : (ulong)value;
-        // 1233/4096 is a little more than the logarithm of 2 to base 10: the estimate is exact or one too small.
+        // Estimate the number of decimal digits from the bit length: 1233/4096 approximates log10(2). The estimate is exact or one too small.
         var digits = ((BitOperations.Log2(magnitude | 1) + 1) * 1233) >> 12;
         return digits + (magnitude >= PowersOfTen[digits] ? 1 : 0) + (value < 0 ? 1 : 0);
     }

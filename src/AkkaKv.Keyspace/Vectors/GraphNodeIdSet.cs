@@ -2,14 +2,14 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>A set of small numbers, with a bit for each. It keeps its memory from one search to the next.</summary>
+/// <summary>A bit set of HNSW graph node ids. Its memory is reused from one vector search to the next.</summary>
 internal sealed class GraphNodeIdSet
 {
     private ulong[] _words = [];
 
     public void Clear() => Array.Clear(_words);
 
-    /// <summary>Adds a node id to the set. Returns false if it was already there.</summary>
+    /// <summary>Adds the id of an HNSW graph node to the set. Returns false if the id was already present.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool Add(int id)
     {

@@ -7,12 +7,8 @@ namespace AkkaKv.Node.Durability;
 /// Keeps a data node's <see cref="QuorumMemberState"/> in quorum.json, so that the node knows after a start whether it still has every write that it confirmed.
 /// Used only inside the keyspace actor, except <see cref="MayConfirm"/>.
 /// </summary>
-/// <remarks>
-/// The file quorum.json must be true whenever the process or the machine stops. So a state that promises less about the node's data is fsynced before the node
-/// acts on it, and a state that promises more is written only when the data files have caught up. While the file promises too much and cannot be replaced, the
-/// node confirms no writes.
-/// </remarks>
-/// <param name="standing">The member state to persist.</param>
+/// <remarks>The file quorum.json records whether the node has every write that it confirmed, and must be correct whenever the process or the machine stops. So a weaker claim is fsynced before the node acts on it, and a stronger claim is written only when the data files have caught up. While the file claims too much and cannot be replaced, the node confirms no writes.</remarks>
+/// <param name="standing">The node's quorum membership state, which is persisted in quorum.json.</param>
 /// <param name="history">The node's replication history.</param>
 /// <param name="file">The file quorum.json.</param>
 /// <param name="boot">
@@ -53,10 +49,10 @@ internal sealed class MemberStateJournal(
         /// <summary>The node has a newer epoch announcement or replication id, so quorum.json is out of date until it is rewritten.</summary>
         Advances,
 
-        /// <summary>The node can guarantee less about its data than before, so quorum.json promises too much until it is rewritten.</summary>
+        /// <summary>The node can now guarantee fewer of its confirmed writes than quorum.json states, so the file is wrong until it is rewritten.</summary>
         Weakens,
 
-        /// <summary>The node can guarantee more about its data than before, so quorum.json stays true even if it is not rewritten.</summary>
+        /// <summary>The node can now guarantee more of its confirmed writes than quorum.json states, so the file is safe even if it is not rewritten.</summary>
         Strengthens,
     }
 
@@ -75,9 +71,7 @@ internal sealed class MemberStateJournal(
     /// <summary>Why the node confirms no writes; null if the node is not blocked.</summary>
     public string? Problem => _isBlocked ? $"confirms no writes, because quorum.json cannot be written: {_problem}" : null;
 
-    /// <summary>
-    /// Restores only the list of members, before the data are loaded. Nothing is written before <see cref="Loaded"/>, so an interrupted start changes nothing.
-    /// </summary>
+    /// <summary>Restores only the list of quorum members from quorum.json, before the node loads its data. The file is not written until <see cref="Loaded"/>, so an interrupted start leaves it unchanged.</summary>
     public void Begin()
     {
         if (_memory is { } memory)
@@ -86,14 +80,14 @@ internal sealed class MemberStateJournal(
         }
     }
 
-    /// <summary>Compares the loaded files with quorum.json.</summary>
+    /// <summary>Compares the data files loaded at startup with quorum.json, to decide whether the node still has every write that it confirmed.</summary>
     public StartupDataVerdict Examine(LoadedFiles files)
     {
         _files = files;
         return StartupDataVerdict.Of(_memory, files, boot);
     }
 
-    /// <summary>Called once the data and their replication history are loaded. Revokes the record of the last shutdown in quorum.json.</summary>
+    /// <summary>Called once the node has loaded its data and replication history. Rewrites quorum.json without the entry for the last clean shutdown, which no longer applies.</summary>
     public void Loaded()
     {
         var verdict = Examine(_files);
@@ -142,7 +136,7 @@ internal sealed class MemberStateJournal(
 
         if (by > _keptBy)
         {
-            // Writes confirmed at the weaker durability level must first reach the stronger one.
+            // Record a stronger durability level only after all writes that were confirmed at the weaker level have reached the stronger one.
             if (_upgrade?.By != by)
             {
                 _upgrade = (by, history.Offset);
@@ -171,7 +165,7 @@ internal sealed class MemberStateJournal(
     /// </summary>
     public void Marked() => Advance(history.Offset, settlesAt: history.Offset);
 
-    /// <summary>If the replication id has changed, records the current member state under the new id.</summary>
+    /// <summary>If the node's replication id has changed, records its current quorum membership state under the new id.</summary>
     public void FollowHistory()
     {
         if (_current is { } current && history.Id != _currentId)
@@ -245,7 +239,7 @@ internal sealed class MemberStateJournal(
             QuorumFileContent.CurrentFormat, epoch, members, isWhole, id, markedAt, _end?.Offset, _end?.StreamDatabase ?? 0, _keptBy, boot, _keptUntil,
             [.. _earlier]);
 
-        // Skip the fsync if the quorum.json on the disk already guarantees no writes after a loss of power, so that a failover does not wait for the disk.
+        // Skip the fsync if only the epoch or replication id has changed and quorum.json does not claim that writes survive a power loss. A failover then does not wait for the disk.
         var isDurable = change != MemberStateChangeKind.Advances || _keptBy == DurabilityLevel.Disk || _end is not null || _problem is not null;
         try
         {

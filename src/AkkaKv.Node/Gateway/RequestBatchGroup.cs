@@ -44,7 +44,7 @@ internal sealed class RequestBatchGroup
 
     public RequestBatchGroup(INetwork network, IMailbox keyspace) => (_network, _keyspace, _post) = (network, keyspace, Post);
 
-    /// <summary>The replies that are sent when the whole group of request batches has run. Only the keyspace uses them.</summary>
+    /// <summary>The replies that are held back until all request batches of the group have run. Only the keyspace actor uses them.</summary>
     public DeferredReplies Replies { get; } = new();
 
     /// <summary>
@@ -65,7 +65,7 @@ internal sealed class RequestBatchGroup
             _unpostedRequests += Math.Max(requests, RequestsMax / BatchesMax);
         }
 
-        // Each socket thread schedules a post at the end of its own event loop iteration, so that no thread depends on another.
+        // Each socket thread hands the grouped request batches to the keyspace by the end of its own event loop iteration, so that no thread has to wait for another.
         if (!mayWait || _unpostedRequests >= RequestsMax || !_network.HasEventsLeft || !_network.TryAtEndOfRound(_post))
         {
             Post();
@@ -95,7 +95,7 @@ internal sealed class RequestBatchGroup
         long? begunAtMs = null;
         while (_taken.TryDequeue(out var connection))
         {
-            // The last batch's replies need not be deferred.
+            // Hold back replies only while more request batches of the group remain to be executed.
             Replies.IsEnabled = _taken.Count > 0;
             turns.Receive(connection);
             if (turn.NowMs - (begunAtMs ??= turn.NowMs) >= DurationMaxMs)
@@ -111,7 +111,7 @@ internal sealed class RequestBatchGroup
         }
     }
 
-    /// <summary>Whether posted batches wait to be executed. If some batches are not posted yet, a socket thread will post them all.</summary>
+    /// <summary>Whether request batches are waiting and the keyspace was already notified of all of them. Otherwise any waiting batches are left to the notification that a socket thread has yet to send.</summary>
     private bool HasPostedBatches()
     {
         lock (_gate)

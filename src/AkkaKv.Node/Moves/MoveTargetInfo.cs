@@ -19,7 +19,7 @@ internal sealed record MoveTargetInfo(long? RoomBytes, bool HasQuorum)
             }
         }
 
-        // A target that is used as a cache is normally full, but can make room by evicting its own keys.
+        // Count evictable keys as free memory: a slot move's target that is used as a cache is normally full, but can make room by evicting its own keys.
         var evictable = (long)(Number("used_memory_dataset") * EvictableShare(fields));
         var used = Math.Max(0, Number("used_memory") - Number("mem_not_counted_for_evict") - evictable);
         return new MoveTargetInfo(Number("maxmemory") is var limit and > 0 ? Math.Max(0, limit - used) : null, fields.ContainsKey("quorum_standing"));
@@ -27,7 +27,7 @@ internal sealed record MoveTargetInfo(long? RoomBytes, bool HasQuorum)
         long Number(string name) => long.TryParse(fields.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var number) ? number : 0;
     }
 
-    /// <summary>Why keys of this total size do not fit on the target; null if they fit.</summary>
+    /// <summary>Returns an error message if keys of the given total size do not fit into the memory of the slot move's target; null if they fit.</summary>
     public string? Refusal(long bytes) => bytes > RoomBytes
         ? string.Create(
             CultureInfo.InvariantCulture, $"the slots take {bytes} bytes, and the target has room for {RoomBytes}; raise its maxmemory, or move fewer slots")

@@ -24,6 +24,6 @@ internal sealed class ReplicationContext(Func<CommandEngine> engine, IReplicatio
     /// <summary>The monotonic time in milliseconds, for timeouts.</summary>
     public long MonotonicMs => Machine.Clock.MonotonicMs;
 
-    /// <summary>The id of a new replication history.</summary>
+    /// <summary>Generates a new random replication id.</summary>
     public ReplicationId NewId() => Machine.Random.NextReplicationId();
 }

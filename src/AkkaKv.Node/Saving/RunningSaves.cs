@@ -8,6 +8,6 @@ internal sealed class RunningSaves
     /// <summary>The running background save to the RDB file, or null.</summary>
     public BackgroundSave? Rdb { get; set; }
 
-    /// <summary>The save of a new base for the append-only file, or null.</summary>
+    /// <summary>The running background save that writes a new base snapshot for the append-only file, or null.</summary>
     public BackgroundSave? AofBase { get; set; }
 }

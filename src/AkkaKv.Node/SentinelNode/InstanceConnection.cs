@@ -8,7 +8,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>A sentinel's RESP connection to a data node. Each command has a tag, which is passed to the monitor with its reply.</summary>
 internal sealed class InstanceConnection : TcpConnection
 {
-    /// <summary>The limit on unread input. No valid reply to a sentinel comes close, so a peer that exceeds it is not a data node.</summary>
+    /// <summary>The most bytes of unparsed input that a sentinel buffers from a data node. No valid reply comes close, so a peer that exceeds the limit is not a data node.</summary>
     private const int UnreadMax = 4 * 1024 * 1024;
 
     private readonly int _link;
@@ -33,7 +33,7 @@ internal sealed class InstanceConnection : TcpConnection
         Send(output);
     }
 
-    /// <summary>Closes the connection without notifying the monitor, which has already dropped this link.</summary>
+    /// <summary>Closes the connection to the data node without notifying the sentinel's monitor, which has already discarded the connection.</summary>
     public void Drop()
     {
         _isDropped = true;

@@ -19,7 +19,7 @@ public static class DumpPayload
     /// <summary>Creates the DUMP payload of a key's value.</summary>
     /// <param name="entry">The store entry whose value is dumped.</param>
     /// <param name="compress">Whether long strings are compressed.</param>
-    /// <param name="limits">The limits that decide which list elements get a node of their own; null: Redis's default.</param>
+    /// <param name="limits">The encoding limits that set the size from which a list element is stored in its own quicklist node; null for Redis's default.</param>
     public static ReadOnlyMemory<byte> Create(Entry entry, bool compress, EncodingLimits? limits = null)
     {
         var buffer = new ArrayBufferWriter<byte>();
@@ -97,10 +97,7 @@ public static class DumpPayload
             && (!verifyChecksum || BinaryPrimitives.ReadUInt64LittleEndian(footer[sizeof(ushort)..]) == Crc64.Append(0, payload[..^sizeof(ulong)]));
     }
 
-    /// <summary>
-    /// Adds a key, which must not be there, with the value of a payload that is intact. False if the value is damaged, empty, or of a kind that cannot be
-    /// loaded: then nothing was added.
-    /// </summary>
+    /// <summary>Creates a key from a DUMP payload whose version and checksum were already verified. The key must not exist. Returns false, and adds nothing, if the value is corrupt, empty or of an unsupported type.</summary>
     public static bool TryLoad(ReadOnlySpan<byte> payload, Database database, ReadOnlySpan<byte> key)
     {
         var cursor = new RdbCursor(payload[..^FooterSize]);
@@ -118,7 +115,7 @@ public static class DumpPayload
         }
         catch (RdbRefusedException)
         {
-            // Treated as damaged: the caller reports the error to the client.
+            // Treat a DUMP payload that the RDB reader refuses as corrupt: return false, so that the caller sends the client an error.
         }
 
         database.Remove(key);

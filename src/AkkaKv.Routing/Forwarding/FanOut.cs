@@ -140,7 +140,7 @@ internal sealed class FanOut(RoutedClient client)
             return;
         }
 
-        // The shard that runs the client's commands without keys comes first, because its reply is used for fields that describe a single server.
+        // Ask the client's home shard, which runs its keyless commands, first: the merged reply takes the fields that describe a single server from that shard's reply.
         foreach (var lane in wanted.Except(parts.Select(part => part.Lane!)).OrderBy(lane => !lane.IsHome).ToArray())
         {
             AddPart(request, lane).Bytes.Write(request.Bytes.Span);
@@ -159,7 +159,7 @@ internal sealed class FanOut(RoutedClient client)
         var end = request.Command.Row!.Keys[0].Find is KeyRange range ? arguments.Count + range.Last + 1 : MsetexArguments.End(arguments);
         if ((end - keys[0].Position) % step != 0)
         {
-            // The last key has no value. Send only a key, so that a master produces the error.
+            // The request's last key has no value, as in a malformed MSET. Forward only the command name and its first argument, so that a master replies with the proper error.
             var wrong = AddPart(request, client.Lanes.Home!);
             RequestWriter.Write(wrong.Bytes, RouterRequestBuilder.Of(arguments.Text(0), arguments.Text(1)).View);
             wrong.Details!.KeyIndexes = [];
@@ -208,7 +208,7 @@ internal sealed class FanOut(RoutedClient client)
             return;
         }
 
-        // Skip a shard without slots: it has no keys and may be gone. If no shard follows, the last one is scanned again.
+        // SCAN skips a shard without slots, which has no keys and may be gone. If no later shard has slots, the last shard that has slots is scanned again.
         if (!map.HasSlots(cursor.Shard))
         {
             cursor = cursor.NextShard(map) ?? cursor with { Shard = Shards.All.LastOrDefault(shard => shard.HasSlots)?.Index ?? 0, Position = 0 };

@@ -11,7 +11,7 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
 
     private readonly List<RoutedShard> _shards = [];
 
-    /// <summary>For each slot, the time until which it counts as just moved. Null until a slot moves.</summary>
+    /// <summary>For each hash slot, the time until which the slot's new owner may not yet know that the slot has moved to it. Null until a slot moves.</summary>
     private long[]? _arrivesUntilMs;
     private long _anyArrivesUntilMs = long.MinValue;
 
@@ -46,7 +46,7 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
     public RoutedShard? Find(string name) => hasSlots ? _shards.Find(shard => shard.Name == name) : _shards.FirstOrDefault();
 
     /// <summary>One of the shards that have slots and are up; null if there is none.</summary>
-    /// <param name="choice">Selects the shard; different values spread evenly over the shards.</param>
+    /// <param name="choice">A number that determines which of the available shards is picked; consecutive numbers spread evenly over the shards.</param>
     public RoutedShard? PickLive(long choice)
     {
         var count = 0;

@@ -12,22 +12,22 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     /// <summary>The name, in translated code, of the function that prepares an operand of <c>..</c>.</summary>
     public const string OperandFunction = "__operand";
 
-    /// <summary>The name, in translated code, of the function that replaces <c>#</c> if the chunk has metatables that 5.4 treats differently.</summary>
+    /// <summary>The name of the helper function that replaces the <c>#</c> operator in translated Lua code, if the script may use metatables that Lua 5.4 treats differently from 5.1.</summary>
     public const string LengthFunction = "__length";
 
-    /// <summary>The name, in translated code, of the function that replaces comparisons if the chunk has metatables that 5.4 treats differently.</summary>
+    /// <summary>The name of the helper function that replaces comparison operators in translated Lua code, if the script may use metatables that Lua 5.4 treats differently from 5.1.</summary>
     public const string CompareFunction = "__compare";
 
     private const int UnaryPriority = 8;
     private const int ComparisonPriority = 3;
 
-    /// <summary>Whether the chunk may define <c>__len</c>, which only 5.4 applies to tables.</summary>
+    /// <summary>Whether the Lua source may define the <c>__len</c> metamethod, which Lua 5.4 applies to tables and 5.1 does not.</summary>
     public bool HasLengths { get; init; }
 
     /// <summary>The references to global variables found so far.</summary>
     public List<Token> Globals { get; } = [];
 
-    /// <summary>Whether the chunk may define comparison metamethods, for which 5.1 has different rules.</summary>
+    /// <summary>Whether the Lua source may define comparison metamethods, whose rules differ between Lua 5.1 and 5.4.</summary>
     public bool HasComparisons { get; init; }
 
     /// <summary>The scope with the variable names visible at the current position.</summary>
@@ -60,7 +60,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
             ParsedExpressionInfo operand = Subexpression(UnaryPriority);
             if (sign.Is('#') && HasLengths)
             {
-                // The parentheses prevent a tail call, because an error message needs the caller's line.
+                // Put the generated Lua call in parentheses so that it is not a tail call, which would hide the caller's line number from error messages.
                 edits.Replace(sign.Start, sign.End, $"({LengthFunction}(");
                 edits.Insert(tokens.LastEnd, operand.Description is { } description ? $",\"{description}\"))" : "))");
             }
@@ -84,7 +84,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
             int rightStart = tokens.Current.Start;
             ParsedExpressionInfo right = Subexpression(priorities.Right);
 
-            // A right operand that is itself a ".." chain has already wrapped its operands.
+            // Wrap the right operand of ".." in the call that formats numbers as Lua 5.1 does, unless it is itself a concatenation, whose operands are already wrapped.
             if (isConcatenation && !right.IsConcatenation)
             {
                 Wrap(rightStart, tokens.LastEnd, right);
@@ -331,7 +331,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     /// <summary>The properties of a parsed prefix expression, which may be a call or an assignment target.</summary>
     public readonly record struct PrimaryExpressionInfo(bool IsCall, bool IsAssignable, string? Description)
     {
-        /// <summary>The local variable that the expression starts with.</summary>
+        /// <summary>The local variable at the start of the Lua expression, such as <c>t</c> in <c>t.x[1]</c>; null if there is none.</summary>
         public LuaLocalVariable? Root { get; init; }
     }
 
@@ -352,7 +352,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
         /// <summary>The local variable that the expression starts with.</summary>
         public LuaLocalVariable? Root { get; init; }
 
-        /// <summary>How error messages describe the expression.</summary>
+        /// <summary>The text by which Lua error messages refer to the expression.</summary>
         public string? Description { get; init; }
     }
 }

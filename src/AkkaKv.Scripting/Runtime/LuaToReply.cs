@@ -182,7 +182,7 @@ internal readonly struct LuaToReply(nint state, ReplyWriter reply, int scriptRes
                 Pop(state, 1);
             }
 
-            // Copy the key: writing pops it, and the iteration still needs it.
+            // Push a copy of the Lua table key: writing it to the reply pops it from the stack, and the table iteration still needs it.
             PushValue(state, withValues ? -2 : -1);
             Write(depth + 1);
             if (withValues)

@@ -23,11 +23,11 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
     /// </summary>
     public const int DocumentBytesMax = 64 * 1024 * 1024;
 
-    // The overhead counted for each value, so that the limit also bounds the number of fields.
+    // The overhead charged for each value read from a document, so that the per-document byte limit also bounds the number of fields.
     private const int ValueOverheadBytes = 64;
     private const int LookupUnits = 8;
 
-    // The base budget for JSON path evaluation, about two milliseconds. Steps for a few passes over the document are added.
+    // The fixed part of the work budget for evaluating JSON paths on one document, worth about two milliseconds. The full budget adds enough for a few passes over the document.
     private const int PathStepsBase = 1 << 16;
     private const int PrintedBytesPerPathStep = 8;
 
@@ -42,10 +42,10 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
     private Entry _entry;
     private long _bytesLeft;
 
-    /// <summary>Dialect 3: a reply has all matches of a JSON path as an array, and not only the first.</summary>
+    /// <summary>Whether a reply contains all matches of a JSON path as an array, as in query dialect 3, instead of only the first match.</summary>
     public bool PrintsAllMatches { get; init; }
 
-    /// <summary>Switches to a key. False if it is missing, has expired, or is not of the index's type.</summary>
+    /// <summary>Opens a key so that its fields can be read. Returns false if the key is missing, has expired, or is not of the type that the search index covers.</summary>
     public bool TryOpen(ReadOnlySpan<byte> key)
     {
         meter?.Add(LookupUnits);
@@ -75,7 +75,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
         return !_hasBegunPaths || _paths!.TrySpend((bytesBefore - _bytesLeft) / PrintedBytesPerPathStep) ? value : throw TooManySteps();
     }
 
-    /// <summary>Reads the whole open key: a hash's fields as stored, or a JSON document under the name <c>$</c>.</summary>
+    /// <summary>Reads all fields of the currently open key: a hash's fields as stored, or a whole JSON document as one field named <c>$</c>.</summary>
     public List<(byte[] Name, byte[] Value)> ReadAll()
     {
         if (definition.On == DocumentType.Json)
@@ -134,7 +134,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
         _paths ??= new JsonPathEvaluator();
         if (!_hasBegunPaths)
         {
-            // All paths in one document share one budget, as those of one JSON.GET do.
+            // All JSON paths evaluated on one document share a single work budget, as the paths of one JSON.GET do.
             _paths.Begin(database.ReadJson(_entry), stepsBase: PathStepsBase);
             _hasBegunPaths = true;
         }
@@ -197,7 +197,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
                 writer.Write(first);
             }
 
-            // Serializing JSON counts as more work than copying the same bytes, because it takes about eight times as long.
+            // Charge eight times the byte count to the query's work meter, because serializing JSON takes about eight times as long as copying the same bytes.
             meter?.AddBytes(8L * writer.Written.Length);
             return writer.IsTooLong ? throw TooLarge() : Copy(writer.Written);
         }

@@ -3,7 +3,7 @@ using AkkaKv.Search.Text;
 
 namespace AkkaKv.Search.Queries;
 
-/// <summary>Reads the clauses on tags, numbers, points and missing fields. A field that cannot be searched matches nothing.</summary>
+/// <summary>Parses the query clauses for tag, numeric and geo fields, and <c>ismissing</c>. A clause on a field that is not searchable matches no document.</summary>
 internal static class FieldClauses
 {
     /// <summary>Reads <c>ismissing(@field)</c>.</summary>
@@ -18,7 +18,7 @@ internal static class FieldClauses
             : throw QueryReader.Error("'ismissing' requires defining the field with 'INDEXMISSING'", name);
     }
 
-    /// <summary>Reads what follows <c>@field:{</c>.</summary>
+    /// <summary>Parses the tags of a query's tag clause, which follow <c>@field:{</c>.</summary>
     public static QueryNode ReadTags(QueryReader reader, in QueryToken name)
     {
         TagField? field = reader.FieldOf<TagField>(name, "TAG");
@@ -64,7 +64,7 @@ internal static class FieldClauses
         };
     }
 
-    /// <summary>Reads what follows <c>@field:[</c>: one number, two ends of a range, or a circle.</summary>
+    /// <summary>Parses the part of a query clause after <c>@field:[</c>: a single number, the two bounds of a numeric range, or a geographic circle.</summary>
     public static QueryNode ReadRange(QueryReader reader, in QueryToken name)
     {
         (double Value, bool IsExclusive) first = ReadBound(reader);
@@ -104,7 +104,7 @@ internal static class FieldClauses
             : radius * meters;
     }
 
-    // Several words are one tag, with a space between them whatever separates them in the query.
+    // Reads consecutive words of a query as one tag, joined by single spaces regardless of how the query separates them.
     private static ReadOnlySpan<byte> ReadTagWords(QueryReader reader)
     {
         ReadOnlySpan<byte> first = reader.ValueOf(reader.TakeValue());

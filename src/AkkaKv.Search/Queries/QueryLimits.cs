@@ -3,7 +3,7 @@ namespace AkkaKv.Search.Queries;
 /// <summary>The size limits of a search query. A query is parsed without yielding, so they also bound how long parsing blocks other requests.</summary>
 internal static class QueryLimits
 {
-    /// <summary>The maximum bytes of a query's text, plus each use of a parameter other than a vector.</summary>
+    /// <summary>The maximum size of a search query in bytes. It counts the query text, and the value of each non-vector parameter every time it is used.</summary>
     public const int LengthMax = 512 * 1024;
 
     /// <summary>The maximum bytes of all words searched in text fields. Stemming makes words cost more than tags.</summary>
@@ -14,7 +14,7 @@ internal static class QueryLimits
     /// </summary>
     public const int DepthMax = 256;
 
-    /// <summary>The maximum number of words, tags, ranges, attributes and operators.</summary>
+    /// <summary>The maximum total number of words, tags, ranges, attributes and operators in a search query.</summary>
     public const int PartsMax = 16_384;
 
     /// <summary>The maximum number of VECTOR_RANGE clauses in a query, each of which is a separate search.</summary>

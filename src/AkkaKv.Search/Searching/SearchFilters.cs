@@ -4,15 +4,13 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Searching;
 
-/// <summary>
-/// FILTER, GEOFILTER and INKEYS: conditions that stand among the options and not in the query. KNN chooses among the documents that meet them.
-/// </summary>
+/// <summary>The FT.SEARCH options FILTER, GEOFILTER and INKEYS, which restrict the results from outside the query string. A KNN search considers only the documents that satisfy them.</summary>
 internal sealed class SearchFilters(IndexDefinition definition)
 {
     private readonly List<QueryNode> _conditions = [];
     private KeysNode? _keys;
 
-    // A filter error that is reported only from dialect 2 on. It is deferred, because DIALECT may come last.
+    // An error in a FILTER or GEOFILTER option that counts only in query dialect 2 and later. It is saved until parsing ends, because the DIALECT option may come last.
     private string? _errorOfDialect2;
 
     /// <summary>Parses FILTER's arguments: <c>field min max</c>.</summary>

@@ -3,13 +3,10 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Search.Vectors;
 
-/// <summary>
-/// Inserts or removes one node at a time, as <see cref="GraphEditor"/> does, but in steps: with long vectors or a large EF_CONSTRUCTION one node takes many
-/// milliseconds. Nothing else changes the graph, and between two steps it can be searched.
-/// </summary>
+/// <summary>Inserts or removes one node of an HNSW graph at a time, like <see cref="GraphEditor"/> but incrementally, because one node can take many milliseconds with long vectors or a large EF_CONSTRUCTION. Nothing else may change the graph meanwhile, but it can be searched whenever the work pauses.</summary>
 internal sealed unsafe class GraphMaintenance
 {
-    // The maximum number of link candidates. More would give no better links, and they are sorted in one step.
+    // The maximum number of candidate neighbours for a node of the HNSW graph. More would not improve the graph, and the candidates are sorted without yielding.
     private const int EfMax = 4096;
 
     private readonly GraphRoot* _graph;
@@ -20,14 +17,14 @@ internal sealed unsafe class GraphMaintenance
     private readonly int[] _orphans = new int[GraphRoot.LinksMax];
     private readonly long[] _candidates;
 
-    // One endless iterator that serves all graph nodes, so that inserting or removing a node allocates nothing.
+    // A single endless iterator performs all insertions into and removals from the HNSW graph, so that they allocate nothing.
     private readonly IEnumerator<WorkStep> _work;
     private bool _isRemoval;
     private int _budget;
     private int _layer;
     private int _orphanCount;
 
-    // The graph node that is currently getting links.
+    // The node of the HNSW graph that is currently being linked to neighbours.
     private GraphNode* _subject;
     private int _candidateCount;
     private int _triedCount;
@@ -42,14 +39,14 @@ internal sealed unsafe class GraphMaintenance
         _work = Work();
     }
 
-    /// <summary>The node that is being inserted or removed, or null.</summary>
+    /// <summary>The node of the HNSW graph that is being inserted or removed, or null.</summary>
     public GraphNode* Node { get; private set; }
 
     public bool IsBusy => Node != null;
 
     private LayerLinker Linker => new(_graph, _layer);
 
-    /// <summary>The highest layer in which the node has, or can get, links.</summary>
+    /// <summary>The highest layer of the HNSW graph in which the node being inserted or removed has, or can get, links.</summary>
     private int TopLayer => _graph->Entry == null ? -1 : _isRemoval ? Node->Level : Math.Min(Node->Level, _graph->Entry->Level);
 
     /// <summary>Begins inserting a node into the graph, which must have room for it.</summary>
@@ -67,7 +64,7 @@ internal sealed unsafe class GraphMaintenance
         _isRemoval = true;
     }
 
-    /// <summary>Continues the current node's insertion or removal until it is done or the budget of comparisons is used up.</summary>
+    /// <summary>Continues inserting or removing the current node of the HNSW graph, until that is done or the budget of vector comparisons is used up.</summary>
     public void Advance(ref int budget)
     {
         _budget = budget - 1;
@@ -79,7 +76,7 @@ internal sealed unsafe class GraphMaintenance
     {
         while (true)
         {
-            // Bottom layer first, so that a search that descends through the node finds links below.
+            // Link a new node into the HNSW graph's bottom layer first, so that a search that descends through the node always finds links in the layers below.
             for (_layer = 0; !_isRemoval && _layer <= TopLayer; _layer++)
             {
                 for (BeginSearch(); !Search();)
@@ -98,7 +95,7 @@ internal sealed unsafe class GraphMaintenance
                 }
             }
 
-            // Top layer first, so that no search descends through the node into a layer without links.
+            // Remove a node from the HNSW graph's top layer first, so that no search descends through the node into a layer where it has no links left.
             for (_layer = TopLayer; _isRemoval && _layer >= 0; _layer--)
             {
                 Detach();
@@ -180,7 +177,7 @@ internal sealed unsafe class GraphMaintenance
         return true;
     }
 
-    /// <summary>Continues the search for a graph node's link candidates. Returns true when the search is complete.</summary>
+    /// <summary>Continues searching the HNSW graph for candidate neighbours of one node. Returns true when the search is complete.</summary>
     private bool Search()
     {
         if (!_walk.Advance(_graph, _subject, default(NodeIdLabels), ref _budget))
@@ -210,8 +207,7 @@ internal sealed unsafe class GraphMaintenance
 
             Linker.LinkInNewDirections(_subject, _candidates.AsSpan(_triedCount, 1), int.MaxValue);
 
-            // Each candidate neighbour is compared with the neighbours already chosen, until one rules it out. The chosen neighbours' vectors are already in
-            // the processor's cache.
+            // Charge only an eighth of a comparison for each neighbour already chosen: a candidate is compared with them only until one rules it out, and their vectors are already in the CPU cache.
             _budget -= 1 + (_subject->Links(_layer).Count / 8);
         }
 

@@ -12,10 +12,10 @@ internal interface IVoters
     /// <summary>Whether voters are discovered rather than configured: every sentinel that sends a hello becomes one.</summary>
     bool AreDiscovered { get; }
 
-    /// <summary>Whether any voter is reached over RESP.</summary>
+    /// <summary>Whether any voting sentinel is a Redis Sentinel, which is reached over RESP instead of Akka remoting.</summary>
     bool HasRedisSentinels { get; }
 
-    /// <summary>Whether the sentinel with the given id is reached over RESP.</summary>
+    /// <summary>Whether the sentinel with the given id is a Redis Sentinel, which is reached over RESP instead of Akka remoting.</summary>
     bool IsRedisSentinel(string id);
 
     /// <summary>Whether the sentinel with the given id is a voter, whose down reports and votes count.</summary>

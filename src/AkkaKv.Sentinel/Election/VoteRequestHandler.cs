@@ -24,7 +24,7 @@ internal sealed class VoteRequestHandler(MonitorState monitor, VoterState votes,
             _postponed = (request, monitor.Now + monitor.Timings.ElectionTimeoutMs);
             return;
         }
-        // A candidate whose master configuration is outdated learns this sentinel's newer one from the reply to its hello message.
+        // Do not vote for a candidate whose master configuration is older than this sentinel's. The candidate learns the newer configuration from the reply to its hello message.
         if (request.ConfigEpoch >= monitor.ConfigEpoch && Vote(request.SenderId, request.Epoch))
         {
             leases.VotedForReplacement(isDead: !request.SparesLease);
@@ -40,7 +40,7 @@ internal sealed class VoteRequestHandler(MonitorState monitor, VoterState votes,
             new VoteReply(monitor.Settings.Name, monitor.Identity.Id, request.Epoch, monitor.Leader, monitor.LeaderEpoch)));
     }
 
-    /// <summary>Answers the request that had to wait for the end of the master's lease.</summary>
+    /// <summary>Answers the vote request that was postponed until the master's write lease had expired.</summary>
     public void AnswerPostponed()
     {
         if (_postponed is not { } postponed || !leases.IsFree)
@@ -56,7 +56,7 @@ internal sealed class VoteRequestHandler(MonitorState monitor, VoterState votes,
         }
     }
 
-    /// <summary>Votes if the rules allow it; the resulting vote is in the monitor's state. Returns true if this call voted for another sentinel.</summary>
+    /// <summary>Votes for a failover candidate if the election rules allow it, and stores the vote in the monitor's state. Returns true if this call voted for a sentinel other than this one.</summary>
     public bool Vote(string candidate, long epoch)
     {
         if (failover.Phase == FailoverPhase.Leading)

@@ -2,10 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// The timestamps of one failover's steps, in the monitor's milliseconds (the <c>now</c> of its steps); null for a step that was not reached, or not observed
-/// by this sentinel.
-/// </summary>
+/// <summary>The time at which each phase of one failover was reached, in milliseconds on the sentinel's monotonic clock; null for a phase that was not reached, or that this sentinel did not observe.</summary>
 /// <param name="MasterName">The name of the master that was failed over.</param>
 /// <param name="Epoch">The epoch of the failover.</param>
 /// <param name="From">The address of the master before the failover.</param>
@@ -61,7 +58,7 @@ public sealed record FailoverTimeline(
         return text.ToString();
     }
 
-    /// <summary>The failover's phases by name, in order, with their times.</summary>
+    /// <summary>Lists the failover's phases in order, each with its name and the time at which it was reached.</summary>
     public IEnumerable<(string Name, long? At)> Phases()
     {
         yield return ("detected", Manual ? null : DetectedAt);

@@ -13,8 +13,7 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverStateM
         var promoted = failover.Promoted ?? throw new InvalidOperationException("Replicas are reconfigured without a promoted one.");
         ReleaseLateOnes();
         Observe(promoted.Address);
-        // If the new master fails, or cannot lead and so refuses its replicas, switch to monitoring it as the master at once: the rest of this failover would
-        // only delay the next one.
+        // If the new master fails, or has resigned and so refuses its replicas, end this failover at once and monitor that node as the master. Reconfiguring the remaining replicas would only delay the next failover.
         var isCutShort = promoted.IsDown || failover.MasterResignedAt > failover.StateSince;
         var isTimedOut = monitor.Now - failover.StateSince > monitor.Settings.FailoverTimeoutMs;
         if (!isCutShort && !isTimedOut)
@@ -114,7 +113,7 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverStateM
         }
     }
 
-    /// <summary>After the timeout, sends REPLICAOF to all remaining replicas, best effort.</summary>
+    /// <summary>After failover-timeout, sends REPLICAOF to all connected replicas that have not been sent it yet, without waiting for the result.</summary>
     private void OrderRest(HostPort newMaster)
     {
         foreach (var replica in monitor.Replicas)

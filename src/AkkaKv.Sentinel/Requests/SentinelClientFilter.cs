@@ -94,7 +94,7 @@ public static class SentinelClientFilter
     private static string? OfType(string type, out Func<SentinelSession, bool> matches)
     {
         var lowered = type.ToLowerInvariant();
-        // A sentinel has no replica or master clients.
+        // The client types "master" and "replica" are accepted but match nothing, because a sentinel has no such clients.
         matches = session => lowered == (session.IsSubscribed ? "pubsub" : "normal");
         return lowered is "normal" or "pubsub" or "master" or "slave" or "replica" ? null : $"ERR Unknown client type '{type}'";
     }

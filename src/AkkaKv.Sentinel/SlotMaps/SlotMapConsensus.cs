@@ -26,10 +26,10 @@ namespace AkkaKv.Sentinel;
 /// </remarks>
 public sealed class SlotMapConsensus
 {
-    /// <summary>The ballot timeout. A ballot that takes longer has met a higher ballot, or too few sentinels.</summary>
+    /// <summary>The timeout of a Paxos ballot. A ballot that takes longer has been superseded by a higher one, or has reached too few sentinels.</summary>
     private const long BallotMaxMs = 500;
 
-    /// <summary>After this time, every ballot that a sentinel may have joined before its restart has ended.</summary>
+    /// <summary>The time after a sentinel's start by which every Paxos ballot that it may have taken part in before the restart has ended.</summary>
     private const long ForgottenMs = 2 * (BallotMaxMs + BallotBackOff.ShortMaxMs);
 
     /// <summary>The interval at which the chosen map is sent again, for sentinels that missed it.</summary>
@@ -45,7 +45,7 @@ public sealed class SlotMapConsensus
     private readonly HashSet<string> _accepted = new(StringComparer.Ordinal);
     private readonly HashSet<string> _promisedNext = new(StringComparer.Ordinal);
 
-    /// <summary>A ballot that a majority has already promised, and the map version that this majority accepted last.</summary>
+    /// <summary>A Paxos ballot that a majority has already promised, so that the next proposal needs no prepare round, and the slot map version that this majority accepted last.</summary>
     private (Ballot Ballot, long Version)? _ready;
     private SlotConsensusState _memory;
     private List<SlotConsensusEffect> _outbox = [];
@@ -89,7 +89,7 @@ public sealed class SlotMapConsensus
     /// </summary>
     public long AcceptedVersion => _memory.Accepted?.Version ?? 0;
 
-    /// <summary>All voters have reported that there has never been a map, so the cluster may be bootstrapped with automatically assigned shards.</summary>
+    /// <summary>Whether all voting sentinels have reported that there has never been a slot map, so that the cluster may be bootstrapped with automatically assigned shards.</summary>
     public bool HasNone => _hasNone && Witnesses?.HasPast != true;
 
     /// <summary>
@@ -111,10 +111,10 @@ public sealed class SlotMapConsensus
     /// <summary>Whether this sentinel is a voter, and so can change the map.</summary>
     public bool MayPropose => _voters.Includes(_myId);
 
-    /// <summary>When <see cref="Step"/> has to be called again at the latest.</summary>
+    /// <summary>The latest time at which the caller must call <see cref="Step"/> again.</summary>
     public long NextDeadline => Math.Min(_tryAt, _repeatAt);
 
-    /// <summary>Proposes the next version of the map. Once <see cref="IsProposing"/> is false, <see cref="Chosen"/> shows whether it was chosen.</summary>
+    /// <summary>Proposes the next version of the slot map. Once <see cref="IsProposing"/> is false, <see cref="Chosen"/> shows whether the sentinels agreed on it.</summary>
     public void Propose(SlotMap next)
     {
         if (!MayPropose)
@@ -126,7 +126,7 @@ public sealed class SlotMapConsensus
         _tryAt = _now;
     }
 
-    /// <summary>Data nodes have reported. Opens a ballot soon if it can now make progress.</summary>
+    /// <summary>Called when the data nodes' reports about the slot map have changed. Schedules a Paxos ballot if the new reports let the consensus make progress.</summary>
     public void WitnessesChanged(long now)
     {
         _now = Math.Max(now, _now);
@@ -154,7 +154,7 @@ public sealed class SlotMapConsensus
         _now = Math.Max(now, _now);
         _outbox = outbox;
 
-        // Expire the ballot first, so that a late answer is ignored.
+        // Check the Paxos ballot's timeout before handling the message, so that an answer that arrives too late is ignored.
         if (_now >= _ballotEndsAt)
         {
             (_ballot, _proposed) = (Ballot.None, null);
@@ -223,7 +223,7 @@ public sealed class SlotMapConsensus
     {
         if (proposed.Ballot < _memory.Promised)
         {
-            // The slot map proposal may be a duplicate of one that was already accepted.
+            // Refuse a slot map proposal with an outdated ballot, unless it is a duplicate of the proposal that this sentinel has already accepted.
             Answer(proposed.SenderId, proposed.Ballot == _memory.AcceptedIn
                 ? new SlotMapAccepted(_myId, proposed.Ballot) { PromisesNext = _memory.Promised == proposed.Ballot.Following() }
                 : new SlotBallotRefused(_myId, proposed.Ballot, _memory.Promised));
@@ -232,7 +232,7 @@ public sealed class SlotMapConsensus
 
         Remember(new SlotConsensusState(proposed.Ballot.Following(), proposed.Ballot, proposed.Map));
 
-        // If the proposer does not complete the ballot, this sentinel must, because its lease grants now require masters to have this slot map version.
+        // Schedule a Paxos ballot in case the proposer never completes its own. This sentinel must see the accepted slot map through, because it now grants write leases only to masters that have this version.
         if (proposed.Map.Version > (Chosen?.Version ?? 0))
         {
             _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _pauses.DrawShort());
@@ -281,7 +281,7 @@ public sealed class SlotMapConsensus
         return true;
     }
 
-    /// <summary>Only the pause after a ballot grows, not the ballot's timeout, because <see cref="ForgottenMs"/> depends on that timeout.</summary>
+    /// <summary>Back off by lengthening only the pause between Paxos ballots. A ballot's timeout must not grow, because <see cref="ForgottenMs"/> is derived from it.</summary>
     private void SetDeadlines()
     {
         _ballotEndsAt = _now + BallotMaxMs + _pauses.DrawShort();
@@ -326,7 +326,7 @@ public sealed class SlotMapConsensus
             return;
         }
 
-        // The last accepted map may have reached only a minority. It is proposed again unless the wanted map directly follows it.
+        // Propose the last accepted slot map again, because it may have reached only a minority. Propose this sentinel's own new map instead only if it has the very next version.
         var next = _wanted ?? _first;
         _proposed = next?.Version == (newest?.Version ?? 0) + 1 ? next : newest;
         if (_proposed is null)
@@ -340,7 +340,7 @@ public sealed class SlotMapConsensus
         Propose(_ballot, _proposed);
     }
 
-    /// <summary>The map that was accepted last. A data node knows a newer one only if the sentinels have lost state, or were restored from a backup.</summary>
+    /// <summary>The newest known slot map: normally the last one that the sentinels accepted. It is a data node's newer map if the sentinels have lost state or were restored from a backup.</summary>
     private SlotMap? NewestKnown() => RestoredOver(_latest.Map) ?? _latest.Map;
 
     private SlotMap? RestoredOver(SlotMap? accepted) =>
@@ -350,7 +350,7 @@ public sealed class SlotMapConsensus
     {
         Witnesses?.Expire(_now);
 
-        // A cluster's first slot map still counts as being created while only some of the voting sentinels have accepted it.
+        // Apply the bootstrap rules to slot map version 1 too if the data nodes show no earlier history: the cluster is still being created, and only some of the voting sentinels may have accepted that map.
         return newest is null || (newest.Version == 1 && Witnesses?.HasPast == false)
             ? Witnesses?.ObstacleToBootstrap(_first?.Shards ?? [], _now)
             : Witnesses?.ObstacleToRestoring(newest);
@@ -410,7 +410,7 @@ public sealed class SlotMapConsensus
         }
     }
 
-    /// <summary>Whether the given sentinels are all of the voters, or a majority of voters that cannot have lost their state.</summary>
+    /// <summary>Whether the given sentinels are enough for a Paxos ballot: either all voters, or a majority counting only voters that have accepted a slot map before and so cannot have lost their disks.</summary>
     private bool IsEnough(HashSet<string> sentinels) =>
         sentinels.Count == _voters.Count || sentinels.Count(id => !_newcomers.Contains(id)) >= _voters.Majority;
 
@@ -425,14 +425,13 @@ public sealed class SlotMapConsensus
 
     private void Learn(Ballot ballot, SlotMap map)
     {
-        // Drop a proposal whose version has already been chosen.
+        // Drop this sentinel's pending slot map proposal if a map with that version, or a later one, has already been chosen.
         if (_wanted?.Version <= map.Version)
         {
             _wanted = null;
         }
 
-        // Accept a chosen map also when it is repeated: a sentinel that has never accepted a map, and first received this one too soon after its start, would
-        // otherwise never count as a full voter.
+        // Persist a chosen slot map as accepted even if it was announced before. A sentinel that has never accepted a map ignores announcements just after its start, so without the repeat it would never count as a full voter.
         if (!(ballot < _chosenIn) && (_memory.Accepted is not null || _now - _startedAt >= ForgottenMs) && ballot > _memory.AcceptedIn
             && _voters.Includes(_myId))
         {

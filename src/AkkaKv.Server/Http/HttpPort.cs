@@ -65,7 +65,7 @@ internal sealed class HttpPort : IDisposable
             }
             catch (Exception e) when (e is SocketException or OperationCanceledException)
             {
-                // The client has disconnected or is too slow, or the node is shutting down.
+                // Ignore the error: the HTTP client has disconnected or is too slow, or the node is shutting down.
             }
             finally
             {

@@ -99,7 +99,7 @@ internal sealed class ChildProcess : IDisposable
         }
 
         Process process = Process.Start(info) ?? throw new InvalidOperationException($"{info.FileName} did not start");
-        // Lower the data nodes' priority: a sentinel works for all shards, but would otherwise get no more processor time than one node.
+        // Run data nodes at a lower process priority. A sentinel serves all shards, but would otherwise get no more CPU time than a single data node.
         if (isOneOfMany)
         {
             process.PriorityClass = ProcessPriorityClass.BelowNormal;

@@ -2,7 +2,7 @@ using AkkaKv.Server.Http;
 
 namespace AkkaKv.Server.Page;
 
-/// <summary>Serves the status page: the files of this folder, embedded under their paths at the HTTP port.</summary>
+/// <summary>Serves the status page's HTML, CSS and JavaScript files, which are embedded in the assembly as resources named after their URL paths.</summary>
 internal static class StatusPageFiles
 {
     /// <summary>Returns a file of the status page; null if there is no such file.</summary>

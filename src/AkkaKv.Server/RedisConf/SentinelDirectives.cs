@@ -53,7 +53,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
     /// Processes one directive of a sentinel.conf. Directives about masters are deferred to <see cref="End"/>, because a master may be named before it is
     /// declared.
     /// </summary>
-    /// <returns>False if the directive is to be translated as for a data node.</returns>
+    /// <returns>False if the directive is not specific to sentinels, so that the caller must translate it as it would for a data node.</returns>
     public bool Take(RedisDirective directive)
     {
         if (directive.Name == "sentinel")

@@ -3,10 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.CommandLine;
 
-/// <summary>
-/// Random files and options, given to redis-server and to our executable: both refuse them in the same words, or both serve with the same parameters and users.
-/// REDIS_CONF_SEEDS says how many; a seed is the same file everywhere.
-/// </summary>
+/// <summary>Gives random redis.conf files and command-line options to both redis-server and akkakv. Both must reject them with the same message, or start with the same parameters and users. REDIS_CONF_SEEDS sets the number of files; a seed gives the same file on every machine.</summary>
 public sealed class RandomRedisConfTests : IDisposable
 {
     private const string User = "tester";
@@ -45,7 +42,7 @@ public sealed class RandomRedisConfTests : IDisposable
         }
 
         File.WriteAllText(file, $"dir {folder}\n{(drawn.HasUsersFile ? "aclfile users.acl" : user)}\nmaxclients 500\n{string.Join('\n', drawn.Lines)}\n");
-        // The last options win, so the server stays in the test directory and on loopback whatever was generated.
+        // These options come last and so override any generated ones, which keeps the server in the test directory and on loopback.
         string[] last = ["--dir", folder, "--port", $"{port}", "--bind", "127.0.0.1"];
         return RedisSideBySide.StartAsync(() => start([file, .. drawn.Options, .. last]), port, User, "");
     }

@@ -127,7 +127,7 @@ public sealed class RedisProgramTests : IDisposable
         Assert.Equal(["# Ours.", "bind 127.0.0.1", $"port {port}", "maxmemory 6mb"], lines[..4]);
         Assert.Contains("hz 20", lines);
 
-        // The rewritten values are AkkaKv's defaults, but must be written out, because the file is read with Redis's defaults.
+        // CONFIG REWRITE must write these two values although they are AkkaKv's defaults, because a redis.conf file is read with Redis's defaults.
         Assert.Contains("activedefrag yes", lines);
         Assert.Contains("repl-diskless-sync-delay 0", lines);
         Assert.DoesNotContain("enable-debug-command no", lines);
@@ -168,7 +168,7 @@ public sealed class RedisProgramTests : IDisposable
     public async Task A_signal_configured_to_force_shutdown_stops_the_server_even_if_saving_fails()
     {
         using TestProcess node = await StartServingAsync("shutdown-on-sigterm force");
-        // A file cannot replace a directory, so the save fails.
+        // Make the final save fail by creating a directory named dump.rdb, which the saved file cannot replace.
         Directory.CreateDirectory(Path.Combine(_directory.FullName, "dump.rdb", "taken"));
         node.Signal("TERM");
         Assert.Equal(0, await node.EndAsync());

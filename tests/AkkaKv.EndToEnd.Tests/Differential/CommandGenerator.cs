@@ -10,7 +10,7 @@ internal sealed class CommandGenerator(int seed, Func<ArgumentPool, IEnumerable<
 {
     private readonly ArgumentPool _pool = new(new Random(seed), peer);
 
-    /// <summary>About <paramref name="count"/> commands; transactions stay together in one step.</summary>
+    /// <summary>Generates about <paramref name="count"/> random commands. Each list item is a single command or a whole transaction.</summary>
     public List<RequestStep> Steps(int count)
     {
         List<RequestStep> steps = [];

@@ -42,7 +42,7 @@ internal sealed class DifferentialRun : IDisposable
         string end = $"~end of run {++_run}~";
         _control.Execute([Request.Of("FLUSHALL")]);
 
-        // Use a database that no generator selects, so that the replication stream's first command comes with its SELECT.
+        // Write the start marker in a database that the generated commands never select, so that Redis emits a SELECT before this run's first replicated command.
         _tap.Skip(_control, database: 15, $"~begin of run {_run}~");
         using RawConnection connection = _redis.Connect();
         using EngineUnderTest engine = new(_redis.Peer.Version);
@@ -51,7 +51,7 @@ internal sealed class DifferentialRun : IDisposable
         List<Request> requests = [.. steps.SelectMany(step => step.Requests)];
         string? difference = ReplyDifference(connection, engine, requests) ?? DataDifference(connection, engine);
 
-        // Nothing of an open transaction is propagated.
+        // End any open transaction first, because Redis would only queue the commands in it and replicate none of them.
         connection.Execute([Request.Of("DISCARD")]);
         List<Request> stream = _tap.ReadUntil(_control, end);
         return difference ?? (_redis.Peer == ReferenceServer.Redis70
@@ -85,7 +85,7 @@ internal sealed class DifferentialRun : IDisposable
             : $"{whose} replication stream gives other data. It ends with:\n    {string.Join("\n    ", stream.TakeLast(8))}";
     }
 
-    /// <summary>Asks for every key of every database and for the digest of all, so that no difference stays hidden in the data.</summary>
+    /// <summary>Compares the final data of both servers by reading every key of every database, and then DEBUG DIGEST. Returns the first difference, or null.</summary>
     private string? DataDifference(RawConnection connection, EngineUnderTest engine)
     {
         if (ReplyDifference(connection, engine, [Request.Of("DISCARD")]) is { } open)

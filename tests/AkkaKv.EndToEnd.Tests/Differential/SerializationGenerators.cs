@@ -1,6 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Draws DUMP and RESTORE with payloads of every type, good and damaged ones, and all options.</summary>
+/// <summary>Generates random DUMP and RESTORE commands, with all options and with valid and corrupt payloads of every data type.</summary>
 internal static class SerializationGenerators
 {
     /// <summary>Returns command generators that use DUMP payloads made by a real Redis.</summary>

@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
-/// <summary>A standalone node that was once a member of a quorum.</summary>
+/// <summary>Tests that a standalone node ignores the quorum.json left from when it was a quorum member.</summary>
 public sealed class FormerQuorumTests
 {
     [Fact]

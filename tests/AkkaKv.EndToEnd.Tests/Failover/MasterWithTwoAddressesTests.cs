@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
-/// <summary>The sentinels know the master by another address than the one that it reports, as where it is declared by a host name.</summary>
+/// <summary>Tests failovers when the sentinels know the master by a different address than the one it reports, as when it is configured by host name.</summary>
 public sealed class MasterWithTwoAddressesTests
 {
     private const int Failovers = 4;

@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
-/// <summary>Members of a quorum whose real disk fails.</summary>
+/// <summary>Tests a cluster with quorum writes when operations on its nodes' real disks fail.</summary>
 [Trait(Suites.Name, Suites.Long)]
 public sealed class QuorumDiskTests
 {

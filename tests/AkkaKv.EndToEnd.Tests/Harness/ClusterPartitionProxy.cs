@@ -17,7 +17,7 @@ public sealed class ClusterPartitionProxy : IDisposable
     private readonly List<(int Caller, int Called, TcpClient Connection)> _connections = [];
     private Func<int, int, bool> _isCut = (_, _) => false;
 
-    /// <summary>Forwards from the port that a node announces to the one on which it listens.</summary>
+    /// <summary>Starts forwarding connections from the cluster port that a node announces to the port on which it really listens.</summary>
     public void Add(int announcedPort, int port)
     {
         var listener = new TcpListener(IPAddress.Loopback, announcedPort);
@@ -26,7 +26,7 @@ public sealed class ClusterPartitionProxy : IDisposable
         _ = AcceptAsync(listener, announcedPort, port);
     }
 
-    /// <summary>Closes and refuses the connections between two groups of announced ports; all other links work.</summary>
+    /// <summary>Partitions two groups of nodes, given by their announced ports: closes the connections between the groups and refuses new ones. All other connections work.</summary>
     public void Cut(int[] one, int[] other)
     {
         lock (_gate)

@@ -4,7 +4,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>Random writes of all types, with expiries, transactions and scripts, the same for the same seed; wrong ones are among them.</summary>
+/// <summary>Generates a random write load, reproducible from a seed. It covers all data types, expiries, transactions and scripts, and includes invalid commands.</summary>
 internal static class MixedLoad
 {
     private const int Together = 100;

@@ -13,10 +13,10 @@ namespace AkkaKv.Simulation.Checks;
 /// </summary>
 internal sealed class NodeShutdownChecker
 {
-    /// <summary>Signals within this time count as simultaneous. The manual allows a second.</summary>
+    /// <summary>Nodes that get SIGTERM within this time of each other count as stopping together. The documentation allows up to a second.</summary>
     private const long TogetherMs = 500;
 
-    /// <summary>For this long after a node's exit, the sentinels may still treat its next process as leaving.</summary>
+    /// <summary>How long after a node's exit the sentinels may still treat the node as shutting down, even if it has restarted.</summary>
     private const long RememberedMs = 6_000;
 
     private readonly ClusterSimulation _world;
@@ -79,7 +79,7 @@ internal sealed class NodeShutdownChecker
         }
     }
 
-    /// <summary>Whether another process should answer a stopping node. A sentinel that does not know the node's shard gives no answer.</summary>
+    /// <summary>Whether a given process is expected to answer a node that asks for permission to shut down. A sentinel that does not know the node's shard is not.</summary>
     private bool IsWitness(Host node, Host other, SimulatedMember member) =>
         _announcements.GetValueOrDefault(other.Address)?.ClusterId == _announcements[node.Address].ClusterId
         && !(_world.Queue.NowMs - _departures.GetValueOrDefault(other)?.SeenAtMs < RememberedMs)
@@ -96,7 +96,7 @@ internal sealed class NodeShutdownChecker
 
         if (line.StartsWith("No sentinel answers", StringComparison.Ordinal))
         {
-            // Only the nodes of other shards keep the departing node from stopping now.
+            // The stopping node reports that no sentinel answers, so only the nodes of other shards still keep it from exiting. That is a violation if a sentinel was reachable all along.
             if (departure.IsUndisturbed && departure.Witnesses.FirstOrDefault(witness => !witness.HasData) is { } sentinel)
             {
                 _world.Fail("departure", $"{node.Name} gets no answer from {sentinel.Name}, though it has reached it all the time");

@@ -21,12 +21,10 @@ internal sealed class SentinelChecker
 
     private SentinelChecker(ClusterSimulation world) => _world = world;
 
-    /// <summary>
-    /// Epochs restart after a majority has lost its disks, and when a shard is recreated under a former name. A forced failover needs no majority.
-    /// </summary>
+    /// <summary>Whether each epoch must have only one leader and one master in this simulation. That does not hold after a majority of sentinels has lost its disks, if a shard can be recreated under a former name (both reset the epochs), or after a forced failover, which needs no majority.</summary>
     private bool AreEpochsUnique => RemembersThePast(_world) && !_world.Counts.ContainsKey("forced-failover") && _world.Options.Layout != Layout.FoundShards;
 
-    /// <summary>False once a majority of the sentinels has lost its disks.</summary>
+    /// <summary>Whether the sentinels still have their persisted history. False once a majority of them have lost their disks.</summary>
     public static bool RemembersThePast(ClusterSimulation world) => !world.Counts.ContainsKey("wipe-sentinels");
 
     public static void Watch(ClusterSimulation world) => world.Membership.Sent += new SentinelChecker(world).OnSent;
@@ -67,7 +65,7 @@ internal sealed class SentinelChecker
         }
     }
 
-    /// <summary>An epoch that was sent before it was on disk would decrease after a crash.</summary>
+    /// <summary>Checks that a sentinel's epochs never decrease. They would after a crash if the sentinel sent an epoch before saving it to disk.</summary>
     private void CheckEpochs(Host sender, SentinelHello hello)
     {
         var key = (sender, sender.Disks, hello.MasterName);

@@ -3,10 +3,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Disturbs the spread of nodes over zones just before the faults begin, and checks afterwards that the sentinels have repaired it.</summary>
+/// <summary>Shuffles the data nodes' availability zones just before fault injection begins, and checks afterwards that the sentinels have spread each shard over the zones again.</summary>
 internal sealed class ZoneSpreadCheck(ClusterSimulation world)
 {
-    /// <summary>How the sentinels' log lines about a repair begin.</summary>
+    /// <summary>The prefix of the log lines that sentinels write when they move nodes to spread a shard over the availability zones.</summary>
     public const string RepairLine = "To spread the shards over the zones";
 
     private const long BeginMaxMs = 40_000;
@@ -72,10 +72,7 @@ internal sealed class ZoneSpreadCheck(ClusterSimulation world)
         return world.RunUntil(IsDone, RepairMaxMs) ? true : throw new InvariantViolation("zones", flaw);
     }
 
-    /// <summary>
-    /// Describes a shard that could span more zones, or returns null. Shards have three members here, so each further zone is an improvement. Nothing is
-    /// repaired while a member is gone.
-    /// </summary>
+    /// <summary>Describes a shard whose nodes could span more zones; null if there is none. Shards in this check have three members, so every additional zone is an improvement. Also null while a quorum member is gone, because the sentinels repair nothing then.</summary>
     private string? FindFlaw()
     {
         var masters = world.Monitoring.Masters.ToList();

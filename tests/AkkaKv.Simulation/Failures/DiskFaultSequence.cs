@@ -14,7 +14,7 @@ internal sealed class DiskFaultSequence(FaultContext scene, Host victim, Queue<s
     private const long LookEveryMs = 200;
     private const long DowntimeMaxMs = 500;
 
-    /// <summary>The time that a fault gets to show in the victim's INFO.</summary>
+    /// <summary>How long to wait for an injected fault's effect to appear in the affected node's INFO.</summary>
     private const long EffectMs = 800;
 
     private static readonly string[] Troubles = ["full-disk", "failing-writes", "failing-fsyncs", "failing-renames", "slow-disk", "crash-at-rename",
@@ -56,7 +56,7 @@ internal sealed class DiskFaultSequence(FaultContext scene, Host victim, Queue<s
             return;
         }
 
-        // The sequence's next fault comes during this one, or after the host has recovered. The host should work for a while before the final crash.
+        // Decide whether the next fault starts while the current one is active, or only after the host has recovered. The host should work for a while before the crash that ends the sequence.
         var isTrouble = Troubles.Contains(name);
         var overlaps = steps.TryPeek(out var next) && (isTrouble || (Troubles.Contains(next) && scene.Random.Chance(0.7)));
         var gapMs = overlaps ? scene.Random.Between(0, 500) : 0;
@@ -95,7 +95,7 @@ internal sealed class DiskFaultSequence(FaultContext scene, Host victim, Queue<s
         }
     });
 
-    /// <summary>The disk works again before the victim's next start, or only after it.</summary>
+    /// <summary>Ends the fault sequence. The disk is repaired after a random delay, so the crashed host may restart either before or after the repair.</summary>
     private void End()
     {
         scene.Later(scene.Random.Between(0, scene.Random.Pick(10, 1_000)), _repairDisk!);

@@ -10,12 +10,12 @@ internal static class LoadFaults
     [
         new("long-commands", RunLongCommands),
 
-        // The pauses grow with down-after, and longer ones would cost more simulated time than they are worth.
+        // Inject overload only when down-after-milliseconds is short. The fault's pauses grow with that setting, and longer ones would take too much simulated time.
         new("overload", Overload) { Fits = options => options.DownAfterMs <= 1_000 },
         new("stalled-fsyncs", (scene, _) => StallFsyncs(scene)) { Fits = options => !options.SentinelsShareHosts },
     ];
 
-    /// <summary>A command advances in steps of this length, so it does not advance while its process is paused.</summary>
+    /// <summary>A simulated long command uses up its run time in timer ticks of this length, so that it makes no progress while its process is paused.</summary>
     private const long StepMs = 20;
 
     private const double PauseGrowth = 1.1;
@@ -55,7 +55,7 @@ internal static class LoadFaults
         });
     }
 
-    /// <summary>A process waits for a processor again and again, a little longer each time, until the waits exceed down-after.</summary>
+    /// <summary>Simulates CPU starvation: pauses a process repeatedly, a little longer each time, until the pauses exceed down-after-milliseconds.</summary>
     private static bool Overload(FaultContext scene, Host host)
     {
         if (host.Process is not { Life: var life })

@@ -2,7 +2,7 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Failures;
 
-/// <summary>Processes and machines that end, pause or are slow.</summary>
+/// <summary>Simulated faults that kill, pause or slow down processes and machines.</summary>
 internal static class ProcessFaults
 {
     public static readonly Fault[] All =

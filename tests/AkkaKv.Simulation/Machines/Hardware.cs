@@ -33,6 +33,6 @@ internal sealed class Hardware
     /// <summary>The longest time until background work, such as a write or an fsync, is done.</summary>
     public long BackgroundDelayMaxUs { get; set; } = 500;
 
-    /// <summary>How long an fsync holds up the process if an actor calls it. In background work it holds up nothing.</summary>
+    /// <summary>How long a simulated fsync blocks the process when an actor calls it. An fsync in background work blocks nothing.</summary>
     public long BlockingSyncMs { get; set; }
 }

@@ -3,12 +3,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>Checks the manual's promises about a slot move: it ends, an impossible one fails at once, and it is interrupted only for a reason.</summary>
+/// <summary>Checks the documented guarantees of slot moves: every move ends, an impossible move fails at once, and no move is interrupted without a cause.</summary>
 internal sealed class MoveChecker
 {
-    /// <summary>
-    /// The longest that a slot move may take to end: the manual's 30 s without progress, and as long again for an attempt that begins just before that.
-    /// </summary>
+    /// <summary>The time within which a slot move must end. It covers the documented timeout of 30 s without progress, and another 30 s for an attempt that starts just before that timeout.</summary>
     private const long EndMaxMs = 70_000;
 
     private static readonly string[] LastingErrors = ["says: OOM", "says: NOPERM", "says: MISCONF"];
@@ -34,7 +32,7 @@ internal sealed class MoveChecker
     /// <summary>Records that a resharding tool got OK for a move that had not begun to copy.</summary>
     public void NoteAcceptedUnchecked(string moveId) => _acceptedUnchecked.Add(moveId);
 
-    /// <summary>Repairs an obstacle that harms only moves, and that an operator therefore notices only when they fail.</summary>
+    /// <summary>Registers a fault's repair to run only after the current slot moves have ended. Used for faults that affect only slot moves, which an operator would notice only when a move fails.</summary>
     public void RepairAfterMoves(Action repair) => _repairs.Add(repair);
 
     /// <summary>Runs until the moves that are under way have ended, however they end.</summary>

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Tests the flag by which the Helm chart distinguishes a new cluster from an emptied one.</summary>
+/// <summary>Tests the sentinel setting <c>awaits-restore</c>, which the Helm chart uses to tell a new cluster, still to be restored from a backup, from one whose keys were deleted.</summary>
 public sealed class AwaitedRestoreTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     private const string AwaitsRestore = "sentinel.awaits-restore=on";

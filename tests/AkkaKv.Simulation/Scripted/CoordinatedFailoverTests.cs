@@ -13,7 +13,7 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
         Start(new());
         var link = Connect(Router);
 
-        // The connection of a client that uses scripts survives only if the router knows of the handover.
+        // Run a script first, so that the test covers the handover notice: the router can keep a scripting client's connection only if it is told about the planned failover.
         Assert.Equal("1", Ask(link, "EVAL", "return 1", "0"));
         var client = new CountingClient(World.Queue, link, "counter");
 
@@ -55,7 +55,7 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
         var (master, replicas) = (Master, Replicas);
         var client = new CountingClient(World.Queue, Connect(Router), "counter");
 
-        // Pause the chosen successor for longer than the master holds writes back for it.
+        // Pause the replica chosen for promotion for longer than the master suspends writes to let it catch up.
         World.Logged += PauseWhenSelected;
         Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", "mymaster"));
         World.Run(2_000);

@@ -7,7 +7,7 @@ namespace AkkaKv.Simulation.Scripted;
 /// <summary>A test of sentinel-assigned shards whose nodes are in zones. A layout has one word for each shard, and one letter for each member's zone.</summary>
 public abstract class ZoneTest(ITestOutputHelper output) : ScriptedTest(output)
 {
-    /// <summary>Keys in different halves of the slot range.</summary>
+    /// <summary>Two test keys whose hash slots lie in different halves of the slot range.</summary>
     private protected static readonly string[] Keys = ["a", "b"];
 
     /// <summary>The sentinels' log lines about spreading shards over the zones.</summary>
@@ -66,7 +66,7 @@ public abstract class ZoneTest(ITestOutputHelper output) : ScriptedTest(output)
         }
     }
 
-    /// <summary>A shard's master, and those of its replicas that count as members.</summary>
+    /// <summary>Returns a shard's master and its replicas. If the cluster uses a quorum, only replicas that are quorum members are included.</summary>
     private protected IEnumerable<Host> MembersOf(Host master) =>
         (World.Options.HasQuorum
             ? World.Monitoring.ShardOf(master)

@@ -47,7 +47,7 @@ public sealed class CompactionTests(ITestOutputHelper output)
         output.WriteLine($"one of {oneStaysOf} stays: active {full} full, {sparse} after removal (x{before:0.00}), {store.DescribeMemory().Active} compacted "
             + $"(x{Fragmentation(store):0.00}), {store[0].CompactionMoves} moved");
 
-        // Each block size may have one page that is not full.
+        // Allow for one partly filled memory page per allocator size class.
         var sizes = store.DescribeBlockSizes().Count;
         Assert.InRange(store.DescribeMemory().Active, store.UsedMemory, (store.UsedMemory * 11 / 10) + (sizes * 64 * 1024));
         store.ReleaseIdleMemory();

@@ -7,7 +7,7 @@ using AkkaKv.Node.Outbound;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>A node's call to another server, which the test plays on a loopback port.</summary>
+/// <summary>Tests a node's outgoing RESP requests against a fake server on a loopback port.</summary>
 public sealed class RespCallTests : IDisposable
 {
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(60);

@@ -60,7 +60,7 @@ public sealed class RdbFuzzTests
         }
     }
 
-    /// <summary>Any exception other than the one for damaged files fails the test.</summary>
+    /// <summary>Whether the RDB reader rejects the bytes. Any exception other than <c>RdbFormatException</c> fails the test.</summary>
     private static bool IsRefused(byte[] bytes)
     {
         try

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Protocol;
 
-/// <summary>Arguments that the host receives into memory of their own.</summary>
+/// <summary>Tests the parsing of long request arguments that are received into separate memory instead of the connection's input buffer.</summary>
 public sealed unsafe class OutOfBufferArgumentTests : IDisposable
 {
     private readonly List<nint> _memory = [];

@@ -2,7 +2,7 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>Plain requests of many clients travel on the same connections, and no client notices.</summary>
+/// <summary>Tests that the router can multiplex the ordinary requests of many clients over shared connections to a master, without any effect that clients can see.</summary>
 public sealed class SharedConnectionTests() : RouterTest(shards: 1)
 {
     [Fact]
@@ -13,7 +13,7 @@ public sealed class SharedConnectionTests() : RouterTest(shards: 1)
         reader.Ask("AUTH reader pw");
         other.Ask("SELECT 1");
 
-        // The first round opens the shared connections.
+        // The first loop iteration makes the router open its shared connections to the master; later iterations reuse them.
         for (var round = 1; round <= 3; round++)
         {
             Assert.Equal(($"{round}", "-NOPERM", $"{-round}"), (Client.Ask("INCR k"), reader.Ask("INCR k"), other.Ask("DECR k")));

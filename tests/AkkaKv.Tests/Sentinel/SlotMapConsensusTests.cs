@@ -64,7 +64,7 @@ public sealed class SlotMapConsensusTests
         world.Stop(1);
         world.Run(3_000);
 
-        // The first sentinel has forgotten slot map version 2 and the third has never heard of it: together they must not make another version 2.
+        // The first sentinel has forgotten slot map version 2, and the third has never heard of it. Although they form a majority, they must not choose a different version 2.
         world.Propose(2);
         world.Run(3_000);
         Assert.Equal(2, world.Newest!.Version);
@@ -142,7 +142,7 @@ public sealed class SlotMapConsensusTests
             world.Start(i);
         }
 
-        // One node of each shard has missed the change of the slot map, and those nodes report first.
+        // One data node in each shard still has the old slot map, and those nodes report to the sentinels first.
         world.Testify(first, "a", 1);
         world.Testify(first, "b", 4);
         world.Run(3_000);
@@ -219,7 +219,7 @@ public sealed class SlotMapConsensusTests
         /// <summary>The chance, in percent, that a process crashes in the middle of an action.</summary>
         public int CrashPercent { get; set; } = 2;
 
-        /// <summary>The newest map that the cluster has ever agreed on.</summary>
+        /// <summary>The newest slot map that the sentinels have ever agreed on.</summary>
         public SlotMap? Newest => _chosen.Count == 0 ? null : _chosen[_chosen.Keys.Max()];
 
         public SlotMap? ChosenBy(int i) => _sentinels[i]?.Chosen;
@@ -231,7 +231,7 @@ public sealed class SlotMapConsensusTests
 
         public string? ObstacleOf(int i) => _sentinels[i]?.Obstacle;
 
-        /// <summary>Nodes of a shard of three tell all sentinels which map they have.</summary>
+        /// <summary>Makes the given data nodes of a three-node shard report their slot map to all sentinels.</summary>
         public void Testify(SlotMap? map, string shard, params int[] ports)
         {
             foreach (SlotMapConsensus sentinel in _sentinels.OfType<SlotMapConsensus>())

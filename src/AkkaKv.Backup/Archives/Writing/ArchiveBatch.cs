@@ -11,7 +11,7 @@ internal sealed class ArchiveBatch
 
     public List<RestorePoint> Points { get; } = [];
 
-    /// <summary>The approximate memory that the batch uses.</summary>
+    /// <summary>The approximate memory, in bytes, used by this batch of pending additions to the backup archive.</summary>
     public long Bytes { get; set; }
 
     /// <summary>Whether a caller of FlushAsync is waiting for this batch to be stored.</summary>

@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Handlers.BloomFilters;
 /// <summary>BF.EXISTS, BF.MEXISTS, BF.CARD, BF.INFO and BF.DEBUG.</summary>
 internal static class BloomReadCommands
 {
-    // BF.INFO's size includes Redis's own structures. MEMORY USAGE tells what the filter takes here.
+    // The size that BF.INFO reports includes the overhead of Redis's structs, to match Redis. MEMORY USAGE reports the filter's real size in AkkaKv.
     private const int RedisFilterBytes = 32;
     private const int RedisLayerBytes = 64;
 

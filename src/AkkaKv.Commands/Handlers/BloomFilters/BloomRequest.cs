@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Handlers.BloomFilters;
 /// <summary>The parameters that a command gives for a Bloom filter that it may create. The rest come from the settings.</summary>
 internal struct BloomRequest
 {
-    // Redis caps the error rate at this value.
+    // The highest error rate of a Bloom filter. Redis lowers a higher requested rate to this value.
     private const double ErrorRateMax = 0.25;
 
     private const int ReserveArgumentsMax = 7;
@@ -53,7 +53,7 @@ internal struct BloomRequest
         }
 
         (_errorRate, _capacity) = (errorRate, capacity);
-        // Redis finds NONSCALING in any argument, even the key, and ignores unknown words.
+        // As in Redis, accept NONSCALING in any argument of BF.RESERVE, even the key, and ignore unknown words.
         _isNonScaling = context.IndexOfWord(1, "NONSCALING"u8) >= 0;
         int option = context.IndexOfWord(1, "EXPANSION"u8);
         return option < 0 || TryReadExpansion(context, option + 1);

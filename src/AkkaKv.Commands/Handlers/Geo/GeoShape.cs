@@ -45,10 +45,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
         return true;
     }
 
-    /// <summary>
-    /// Nine cells that cover the shape, the center cell first; unneeded cells are empty. The order is Redis's, because it determines the order of unsorted
-    /// results.
-    /// </summary>
+    /// <summary>Returns nine geohash cells that cover the search area, the center cell first; unneeded cells are empty. The cells are in Redis's order, because that determines the order of unsorted results.</summary>
     public GeoCell[] Cover()
     {
         GeoBounds bounds = Polygon?.Bounds ?? Bounds();
@@ -91,7 +88,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
     /// <summary>The center cell, then its neighbours: north, south, east, west, north-east, north-west, south-east, south-west.</summary>
     private GeoCell[] CellsAround(int step)
     {
-        // The center of a polygon around a pole may lie beyond the latitudes that have cells.
+        // Clamp the latitude, because the center of a polygon around a pole may lie outside the range that geohash cells cover.
         GeoCell middle = GeoCell.Of(Center with { Latitude = Math.Clamp(Center.Latitude, -GeoCell.LatitudeMax, GeoCell.LatitudeMax) }, step);
         return
         [
@@ -106,14 +103,14 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
         double width = Unit * (IsBox ? Width / 2 : Width);
         double latitudeDelta = GeoMath.ToDegrees(height / GeoMath.EarthRadius);
 
-        // A degree of longitude is shortest at the side that is nearer to a pole.
+        // Compute the longitude range at the edge of the search area that is nearer to a pole, because a degree of longitude is shortest there.
         double narrowest = Center.Latitude < 0 ? Center.Latitude - latitudeDelta : Center.Latitude + latitudeDelta;
         double longitudeDelta = GeoMath.ToDegrees(width / GeoMath.EarthRadius / Math.Cos(GeoMath.ToRadians(narrowest)));
         return new GeoBounds(
             Center.Longitude - longitudeDelta, Center.Latitude - latitudeDelta, Center.Longitude + longitudeDelta, Center.Latitude + latitudeDelta);
     }
 
-    /// <summary>Estimates the smallest cell size at which nine cells cover the shape.</summary>
+    /// <summary>Estimates the finest geohash precision at which a 3 by 3 block of cells covers the search area.</summary>
     private int EstimateStep()
     {
         double reach = Reach;

@@ -17,7 +17,7 @@ internal static class HashFieldListParser
     {
         first = at + 2;
 
-        // Valkey accepts any word instead of FIELDS, and propagates that word.
+        // Do not check the FIELDS keyword in a replicated command: a Valkey master accepts any word in its place, and sends that word to its replicas.
         if (!context.IsWord(at, "FIELDS"u8) && !context.IsReplicated)
         {
             context.Reply.Error("ERR Mandatory argument FIELDS is missing or not at the right position"u8);

@@ -28,15 +28,15 @@ internal static class ListEndNames
         return false;
     }
 
-    /// <summary>The keyword for this end when a blocking move is propagated as LMOVE.</summary>
+    /// <summary>The LMOVE keyword for the given end of a list, used when a blocking move is replicated as LMOVE.</summary>
     public static ReadOnlySpan<byte> Word(this ListEnd end) => end == ListEnd.First ? "left"u8 : "right"u8;
 
-    /// <summary>The command that is propagated for a pop at this end.</summary>
+    /// <summary>The command that replicas receive for a pop from the given end of a list: LPOP or RPOP.</summary>
     public static ReadOnlySpan<byte> PopCommand(this ListEnd end) => end == ListEnd.First ? "LPOP"u8 : "RPOP"u8;
 
-    /// <summary>The keyspace event for a pop at this end.</summary>
+    /// <summary>The keyspace event name for a pop from the given end of a list.</summary>
     public static ReadOnlySpan<byte> PopEvent(this ListEnd end) => end == ListEnd.First ? "lpop"u8 : "rpop"u8;
 
-    /// <summary>The keyspace event for a push at this end.</summary>
+    /// <summary>The keyspace event name for a push onto the given end of a list.</summary>
     public static ReadOnlySpan<byte> PushEvent(this ListEnd end) => end == ListEnd.First ? "lpush"u8 : "rpush"u8;
 }

@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.SortedSets;
 /// <summary>ZRANDMEMBER key [count [WITHSCORES]]. A negative count allows repetition. It draws ranks, so each member is equally likely.</summary>
 internal static class RandomMemberCommand
 {
-    // When at least 1/n of the sorted set is wanted, one pass over it is cheaper than drawing until enough distinct ranks are found.
+    // If ZRANDMEMBER wants at least 1/n of the sorted set, where n is this constant, one pass over the set is cheaper than drawing random ranks until enough are distinct.
     private const int WalkFromPart = 3;
 
     public static void Execute(CommandContext context)

@@ -16,7 +16,7 @@ internal sealed class SortOrder(SortRequest request) : IComparer<SortItem>
         int order = request.IsAlphabetic ? CompareTexts(left, right) : CompareScores(left, right);
         if (order == 0)
         {
-            // Equal elements keep their original order in both directions.
+            // Elements that compare equal keep their original order, whether the sort is ascending or descending.
             return left.Number.CompareTo(right.Number);
         }
 
@@ -41,7 +41,7 @@ internal sealed class SortOrder(SortRequest request) : IComparer<SortItem>
             : left.Weight.Exists.CompareTo(right.Weight.Exists);
     }
 
-    /// <summary>For a reply, texts are compared as C strings, up to a zero byte. For STORE they are compared in full, so that replicas agree.</summary>
+    /// <summary>SORT compares texts as C strings, up to the first zero byte, when it returns the result. With STORE it compares them in full, so that replicas store the same order.</summary>
     private int CompareTexts(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) => request.Target > 0
         ? left.SequenceCompareTo(right)
         : UpToZero(left).SequenceCompareTo(UpToZero(right));

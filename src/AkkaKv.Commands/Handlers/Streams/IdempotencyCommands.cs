@@ -5,8 +5,8 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>XCFGSET, XIDMPRECORD, and the ids by which XADD recognizes a producer's retry.</summary>
-/// <remarks>Every node removes expired ids by its own clock, as in Redis. That is not propagated.</remarks>
+/// <summary>Implements the stream commands XCFGSET and XIDMPRECORD, and the deduplication ids by which XADD recognizes a producer's retry.</summary>
+/// <remarks>Each node removes expired XADD deduplication ids by its own clock, as in Redis. These removals are not replicated.</remarks>
 internal static class IdempotencyCommands
 {
     /// <summary>XCFGSET key [IDMP-DURATION seconds] [IDMP-MAXSIZE count].</summary>
@@ -48,14 +48,14 @@ internal static class IdempotencyCommands
             return;
         }
 
-        // The idempotent ids of an imported stream may refer to entries that have been deleted.
+        // Require the stream entry to exist only if a client sent the command. The deduplication ids of an imported stream may refer to entries that have been deleted.
         if (!context.IsReplicated && !stream.View.Contains(entryId))
         {
             context.Reply.Error("ERR No such message in stream"u8);
             return;
         }
 
-        // An idempotent id may expire on the master, and be used again, before it expires on this replica.
+        // A replicated command may map a known idempotent id to another stream entry: the id can expire on the master, and be reused, before it expires on this replica.
         IdempotentId known = stream.View.FindIdempotentId(producer, name);
         if (known.Exists && known.EntryId != entryId && !context.IsReplicated)
         {
@@ -81,11 +81,10 @@ internal static class IdempotencyCommands
             MaxSize = context.Settings.Get(Setting.StreamIdmpMaxSize),
         };
 
-    /// <summary>Answers a retry with the id of the entry that the first request added. False if the request is not a retry.</summary>
+    /// <summary>Answers a retried idempotent XADD with the id of the stream entry that the original request added. Returns false if the request is not a retry.</summary>
     public static bool TryReplyDuplicate(this CommandContext context, in StreamEditor stream, in TrimOptions options, scoped ReadOnlySpan<byte> name)
     {
-        // Redis propagates a retry unchanged, with "*", and a new entry with its id. The master's decision applies even if the idempotent id expires earlier or
-        // later here.
+        // A replicated XADD is a retry if its entry id is still "*", because a Redis master replaces "*" with the real id only when it adds an entry. Follow the master's decision, since the deduplication id may expire earlier or later on this replica.
         IdempotentId known = stream.View.FindIdempotentId(context.Args[options.ProducerArgument], name);
         if (!(context.IsReplicated ? options.IsAutomatic : known.Exists))
         {
@@ -104,14 +103,14 @@ internal static class IdempotencyCommands
         return true;
     }
 
-    /// <summary>Records a producer's idempotent id in a stream, and propagates the record.</summary>
+    /// <summary>Stores the id by which a stream recognises a producer's retry of XADD, and sends it to replicas as XIDMPRECORD.</summary>
     public static void RecordIdempotentId(
         this CommandContext context, in StreamEditor stream, ReadOnlySpan<byte> producer, scoped ReadOnlySpan<byte> name, StreamId entryId)
     {
         IdempotencyState state = context.IdempotencyOf(stream.View);
         if (state.ProducerCount == 0)
         {
-            // A replica with other settings would forget ids that the master still knows, and add a retry's entry again after a failover.
+            // Fix the stream's deduplication limits and send them to the replicas. A replica with different default limits could forget ids that the master still knows, and add a retried entry twice after a failover.
             stream.Producers.SetLimits(state.DurationSeconds, state.MaxSize);
             PropagateLimits(context, state);
         }
@@ -125,7 +124,7 @@ internal static class IdempotencyCommands
         context.PropagateId(entryId);
     }
 
-    /// <summary>Removes some expired idempotent ids in each database. Returns false if there was nothing to do.</summary>
+    /// <summary>Removes some of the expired ids that streams keep to deduplicate XADD retries, in each database. Returns false if there was nothing to do.</summary>
     public static bool ExpireSome(Store store, long nowMs)
     {
         bool hasWorked = false;

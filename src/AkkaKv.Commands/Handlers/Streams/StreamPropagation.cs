@@ -4,13 +4,13 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>Propagates the results of deliveries, as commands that do not depend on the time or on other readers.</summary>
+/// <summary>Replicates the effects of stream commands, such as deliveries to consumer groups, as commands whose results depend neither on the time nor on other consumers.</summary>
 internal static class StreamPropagation
 {
-    /// <summary>The largest stream that is propagated as RESTORE. A larger payload could overflow every replica's output buffer.</summary>
+    /// <summary>The size limit, in bytes, for replicating a whole stream key as a RESTORE command. A larger payload could overflow every replica's output buffer.</summary>
     private const long RestoredSizeMax = 32 * 1024 * 1024;
 
-    /// <summary>Propagates an entry's pending state: its consumer and delivery time, or its removal if the entry was deleted.</summary>
+    /// <summary>Replicates the state of a stream entry in a consumer group's pending list: its consumer and delivery time, or its removal from the list if the entry was deleted.</summary>
     public static void PropagatePending(
         this CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> consumer, StreamId id, long deliveredAtMs, long deliveries)
     {
@@ -18,7 +18,7 @@ internal static class StreamPropagation
         context.PropagatePending(key, group, consumer, text[..id.Write(text)], deliveredAtMs, deliveries);
     }
 
-    /// <summary>Propagates an entry's pending state, with the entry id as the client wrote it.</summary>
+    /// <summary>Replicates the state of a pending stream entry as XCLAIM, keeping the entry id exactly as the client wrote it.</summary>
     public static void PropagatePending(
         this CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> consumer, ReadOnlySpan<byte> id, long deliveredAtMs,
         long deliveries)
@@ -40,7 +40,7 @@ internal static class StreamPropagation
         context.PropagateId(group.LastId);
     }
 
-    /// <summary>Propagates a group's last delivered id.</summary>
+    /// <summary>Sends a consumer group's last delivered id to the replication stream, as XGROUP SETID.</summary>
     public static void PropagatePosition(this CommandContext context, ReadOnlySpan<byte> key, StreamGroup group)
     {
         context.PropagateInstead(7);
@@ -53,7 +53,7 @@ internal static class StreamPropagation
         context.PropagateArgument(group.EntriesRead);
     }
 
-    /// <summary>Propagates the deletion of an entry from the stream at the first argument.</summary>
+    /// <summary>Replicates the deletion of a stream entry as XDEL. The stream's key is the running command's first argument.</summary>
     public static void PropagateDeletion(this CommandContext context, StreamId id)
     {
         context.PropagateInstead(3);
@@ -91,7 +91,7 @@ internal static class StreamPropagation
         }
     }
 
-    /// <summary>Propagates the creation of a consumer.</summary>
+    /// <summary>Sends the creation of a stream consumer to the replication stream, as XGROUP CREATECONSUMER.</summary>
     public static void PropagateConsumer(this CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> consumer)
     {
         context.PropagateInstead(5);

@@ -17,10 +17,10 @@ public readonly unsafe ref struct HashEditor
         _location = location;
     }
 
-    /// <summary>The hash as it is now, valid until the next change.</summary>
+    /// <summary>A read-only view of the hash, valid until the hash next changes.</summary>
     public HashView View => new(_location.Block, _location.Hasher);
 
-    /// <summary>The current entry of the hash's key.</summary>
+    /// <summary>The database entry (key, value and expiry) that currently holds the hash being edited.</summary>
     public Entry Entry => _location.Entry;
 
     private HashRoot* Root => (HashRoot*)_location.Address;

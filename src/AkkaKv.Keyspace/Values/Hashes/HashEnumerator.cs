@@ -16,7 +16,7 @@ public ref struct HashEnumerator
 
     /// <param name="pack">A listpack of fields and values, and of expiries if <paramref name="hasExpiries"/>.</param>
     /// <param name="from">The listpack offset of the first field to enumerate, or of the listpack's end.</param>
-    /// <param name="hasExpiries">Whether an expiry follows each value.</param>
+    /// <param name="hasExpiries">Whether each field's value in the listpack is followed by the field's expiry time.</param>
     internal HashEnumerator(ReadOnlySpan<byte> pack, int from, bool hasExpiries)
     {
         _pack = pack;

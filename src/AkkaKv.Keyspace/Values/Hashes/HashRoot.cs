@@ -11,7 +11,7 @@ internal unsafe struct HashRoot
     /// <summary>The hash table of the hash's fields.</summary>
     public TableRoot Fields;
 
-    /// <summary>Bytes of the heap that fields and table take.</summary>
+    /// <summary>The heap memory, in bytes, used by the hash's fields and its hash table.</summary>
     public long Bytes;
 
     /// <summary>Frees part of a large hash; see <see cref="Types.IMultiBlockValueOperations.FreeSome"/>.</summary>

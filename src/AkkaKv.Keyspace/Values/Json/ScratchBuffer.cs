@@ -86,7 +86,7 @@ internal sealed unsafe class ScratchBuffer
         var room = (int)Math.Clamp(needed + (needed / 2), 4 * PinnedSize, int.MaxValue);
         if (_blocks.Count > 0 && _blocks[^1] == (nint)Start)
         {
-            // No bytes in the buffer's current memory block have been handed to a caller as finished content, so reallocation may move the block.
+            // Growing the buffer's current memory block with realloc may move the block. That is safe here, because no caller holds finished content in that block.
             _blocks[^1] = (nint)NativeMemory.Realloc(Start, (nuint)room);
         }
         else

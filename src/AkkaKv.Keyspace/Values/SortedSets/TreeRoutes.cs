@@ -6,14 +6,14 @@ internal unsafe interface ITreeRemovalPath
     /// <summary>The index of the branch's child that leads to the element to remove.</summary>
     int ChildOf(TreeNode* branch);
 
-    /// <summary>Descends into a branch's child on the path to the element.</summary>
+    /// <summary>Descends from a B+ tree branch into the child that leads to the element to remove.</summary>
     void Enter(TreeNode* branch, int child);
 
-    /// <summary>The element's index in the final leaf.</summary>
+    /// <summary>The index, within its B+ tree leaf, of the element to remove.</summary>
     int IndexIn(TreeNode* leaf);
 }
 
-/// <summary>The path to an element by score and member.</summary>
+/// <summary>The path through a sorted set's B+ tree to the element with a given score and member.</summary>
 internal readonly unsafe ref struct TreePathByMember(double score, ReadOnlySpan<byte> member) : ITreeRemovalPath
 {
     private readonly ElementBound _bound = new(score, member, behind: true);
@@ -27,7 +27,7 @@ internal readonly unsafe ref struct TreePathByMember(double score, ReadOnlySpan<
     public int IndexIn(TreeNode* leaf) => leaf->Below(_bound) - 1;
 }
 
-/// <summary>The path to an element by rank.</summary>
+/// <summary>The path through a sorted set's B+ tree to the element with a given rank.</summary>
 internal unsafe struct TreePathByRank(long rank) : ITreeRemovalPath
 {
     private long _left = rank;

@@ -3,10 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>
-/// An element in a leaf of the tree: its score, and the address of the block that holds its member. The score is stored here so that most comparisons need not
-/// touch the block.
-/// </summary>
+/// <summary>An entry in a leaf of a sorted set's B+ tree: the score, and the address of the memory block that holds the member. The score is stored inline so that most comparisons need not read that block.</summary>
 [StructLayout(LayoutKind.Sequential, Pack = 2)]
 internal unsafe struct TreeSlot
 {
@@ -28,14 +25,11 @@ internal unsafe struct TreeSlot
     /// <summary>The memory block that stores the sorted set member as its key.</summary>
     public readonly EntryBlock Element => new((byte*)(((nuint)_elementHigh << 32) | _elementLow));
 
-    /// <summary>The sorted set member that the slot refers to.</summary>
+    /// <summary>The bytes of the sorted set member that this B+ tree entry refers to.</summary>
     public readonly ReadOnlySpan<byte> Member => Element.Key;
 }
 
-/// <summary>
-/// A child in a branch of the tree: a copy of the first slot below it, its address, and how many elements are below it. It begins like a
-/// <see cref="TreeSlot"/>, so that both kinds of nodes are searched by the same code.
-/// </summary>
+/// <summary>An entry of a B+ tree branch node: a copy of the smallest leaf entry in a child's subtree, the child's address, and the subtree's element count. Its layout begins like a <see cref="TreeSlot"/>, so that the same code searches branches and leaves.</summary>
 [StructLayout(LayoutKind.Sequential, Pack = 2)]
 internal unsafe struct BranchSlot
 {
@@ -46,7 +40,7 @@ internal unsafe struct BranchSlot
     private readonly ushort _childHigh;
     private readonly uint _childLow;
 
-    /// <summary>Number of elements below the child.</summary>
+    /// <summary>The number of sorted set elements in the child's subtree.</summary>
     public long Count;
 
     public BranchSlot(TreeNode* child, long count)

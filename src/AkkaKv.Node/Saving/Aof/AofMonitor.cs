@@ -9,7 +9,7 @@ internal sealed class AofMonitor(ILog log)
     private string? _shownError;
     private bool _isStalled;
 
-    /// <summary>How often replies have waited long for the disk.</summary>
+    /// <summary>The number of times that a slow fsync of the append-only file has held up replies to writes.</summary>
     public long Delays { get; private set; }
 
     /// <summary>Gives the longest write and fsync since the last call to the engine's latency monitor.</summary>
@@ -26,7 +26,7 @@ internal sealed class AofMonitor(ILog log)
     /// <summary>Forgets the last disk error when a new stream to the append-only file begins.</summary>
     public void Reset() => _shownError = null;
 
-    /// <summary>Logs errors and stalls as they come and go. Returns whether the disk works.</summary>
+    /// <summary>Logs when a write error of the append-only file begins or ends, and when its fsync stalls. Returns false while there is a write error.</summary>
     public bool Observe(AofStream stream)
     {
         var error = stream.Writer.Error;

@@ -5,10 +5,7 @@ namespace AkkaKv.Persistence.Rdb.Indexes;
 /// <summary>
 /// Converts one index, as Redis's search module saves it, into the requests that create it. FT.CREATE later decides whether their options are supported.
 /// </summary>
-/// <remarks>
-/// The encodings 17 to 27 are known: from RediSearch 2.0 to Redis 8. A later one is tried as the last of them. Every field names its kind, so a change of the
-/// layout ends in an <see cref="InvalidDataException"/>.
-/// </remarks>
+/// <remarks>Supports the index encoding versions 17 to 27 (RediSearch 2.0 to Redis 8), and reads a later version as 27. Every saved field is tagged with its type, so a changed layout causes an <see cref="InvalidDataException"/>.</remarks>
 internal sealed class RedisIndexReader(ModuleFields fields)
 {
     private const int OldestVersion = 17;
@@ -27,7 +24,7 @@ internal sealed class RedisIndexReader(ModuleFields fields)
 
     public string QuotedName => IncompatibleKey.Quote(_name);
 
-    /// <summary>FT.CREATE, and FT.ALIASADD for each alias; none if no request can describe the index.</summary>
+    /// <summary>The commands that recreate the search index: FT.CREATE, and FT.ALIASADD for each alias. Empty if FT.CREATE cannot express the index.</summary>
     public List<byte[][]> Requests { get; } = [];
 
     /// <inheritdoc cref="SavedIndexes.Losses"/>
@@ -73,7 +70,7 @@ internal sealed class RedisIndexReader(ModuleFields fields)
 
         var aliases = TakeList(fields.TakeText);
 
-        // The numeric codes of languages other than English differ between versions of the search module.
+        // Skip a search index whose language is not English, because the numeric codes of other languages differ between versions of Redis's search module.
         if (!isEnglish)
         {
             Losses.Add($"The search index {QuotedName} is left out, because its LANGUAGE is not English");
@@ -105,7 +102,7 @@ internal sealed class RedisIndexReader(ModuleFields fields)
         create.Add("SCORE").Add(fields.TakeDouble());
         var language = fields.TakeNumber();
 
-        // INDEXALL only makes the query * faster.
+        // Skip the saved INDEXALL option. It only speeds up the match-all query (*) and does not affect results.
         if (fields.Version >= IndexAllVersion)
         {
             fields.TakeNumber();

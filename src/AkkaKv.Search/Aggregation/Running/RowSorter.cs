@@ -17,7 +17,7 @@ internal sealed class RowSorter : RowCollector
     private readonly Value[] _scratch;
     private readonly List<byte[]> _rows = [];
 
-    // A heap of the best rows so far, with the worst on top; null without a limit.
+    // A priority queue of the result rows that sort first so far, with the one that sorts last on top; null if the sort has no LIMIT.
     private readonly PriorityQueue<byte[], byte[]>? _best;
     private long _offered;
     private bool _isSorted = true;
@@ -198,9 +198,7 @@ internal sealed class RowSorter : RowCollector
         return order;
     }
 
-    /// <summary>
-    /// Compares the values at one sort position: the sort keys, then the rank, then the key. Rows without a value come last in both directions.
-    /// </summary>
+    /// <summary>Compares two result rows on one sort criterion. The criteria are the SORTBY values, then the row's search rank, then its document key. Missing values come last in both ascending and descending order.</summary>
     private int Compare(int place, in Value left, in Value right)
     {
         _budget.Meter.AddBytes(32L + Math.Min(left.Length, right.Length));

@@ -12,7 +12,7 @@ internal interface ISessionServer
     void Pause();
 }
 
-/// <summary>A connection that never waits. Sending on one that has ended does nothing.</summary>
+/// <summary>A non-blocking test connection to a server. Sending on a closed connection does nothing.</summary>
 internal interface ISessionSocket : IDisposable
 {
     void Send(ReadOnlySpan<byte> bytes);

@@ -25,8 +25,7 @@ internal sealed class JsonPathTarget : IFuzzTarget
 
     public JsonPathTarget()
     {
-        // The long string makes the root use the large (table) encoding, while its children stay in the packed encoding. It is an invalid regular expression,
-        // so using it as one costs no time.
+        // The long string forces the top-level JSON object into the hash table encoding, while its children stay packed. The string is an invalid regular expression, so a filter that uses it as a pattern fails quickly.
         string text = $$"""{"a":[1,-2.5,{"a":[[],{},null],"b":true}],"b":{"a":18446744073709551615,"s":"x"},"q\"":"é","s":"{{new string(')', 5000)}}"}""";
         var parser = new JsonParser();
         if (!parser.TryParse(Encoding.UTF8.GetBytes(text), out JsonValue document, out string? error))

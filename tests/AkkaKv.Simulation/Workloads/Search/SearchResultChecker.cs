@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Search;
 
-/// <summary>Compares the reply to one query with a scan of what the keys may have held while it ran.</summary>
+/// <summary>Checks the reply to one search query against all the values that the indexed keys may have had while the query ran.</summary>
 /// <param name="answer">The query and its reply.</param>
 /// <param name="keys">All keys that the index covers.</param>
 /// <param name="began">When the query was sent.</param>
@@ -39,7 +39,7 @@ internal sealed class SearchResultChecker(
         var rows = ReadRows();
         CheckCount("the total", answer.Result[0].Integer, _ => true, totalMax);
 
-        // A document that changes may occupy a position in the page and then be left out.
+        // A document that changes during the query may be counted towards the result page and then be left out of the reply, so allow the page to be that much shorter.
         var changing = CountPossible(_ => true) - Certain.Count();
         if (rows.Count > count || rows.Count < Math.Min(count, Certain.Count() - offset) - changing)
         {
@@ -108,7 +108,7 @@ internal sealed class SearchResultChecker(
                 throw Violation($"document {number} is returned for {entry.Key}");
             }
 
-            // A search returns only committed writes, so every later search must also see this write.
+            // Mark the returned document version as confirmed. A search returns only committed writes, so every later search must also see that write.
             shown.Confirmed ??= now;
             rows.Add((name, shown));
         }

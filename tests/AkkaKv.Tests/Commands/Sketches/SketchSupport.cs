@@ -66,7 +66,7 @@ internal static class SketchSupport
         return [.. Enumerable.Range(0, length).Select(_ => ~Array.BinarySearch(bounds, random.NextDouble() * sum))];
     }
 
-    /// <summary>The request is refused with this error, and nothing is changed or propagated.</summary>
+    /// <summary>Asserts that the request fails with the given error, changes no data and propagates nothing to replicas.</summary>
     public static void AssertRefused(this TestNode node, string line, string error)
     {
         string before = DataDigest.Of(node.Store);

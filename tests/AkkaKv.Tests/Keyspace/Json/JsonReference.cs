@@ -72,7 +72,7 @@ internal static class JsonReference
         return !children.MoveNext();
     }
 
-    /// <summary>The library checks the encoding of strings and the range of numbers only when they are read.</summary>
+    /// <summary>Read every token first, because System.Text.Json validates string encodings and number ranges only when the values are read.</summary>
     private static JsonDocument? TryParse(byte[] text)
     {
         try

@@ -59,7 +59,7 @@ internal sealed class ListpackModel
         Elements.RemoveRange(index, Math.Min(count, Elements.Count - index));
     }
 
-    /// <summary>Compares the listpack with the plain list, forwards and backwards.</summary>
+    /// <summary>Asserts that the listpack has the same elements as the reference list, iterating forwards and backwards.</summary>
     public void Check()
     {
         Assert.Equal(_pack.Length, Listpack.TotalBytes(_pack));

@@ -26,7 +26,7 @@ internal sealed class StepwiseQueryFixture : IDisposable
 
     public static string Vector(params float[] components) => Encoding.Latin1.GetString([.. components.SelectMany(BitConverter.GetBytes)]);
 
-    /// <summary>Runs all steps of a piece of index work, and returns their number.</summary>
+    /// <summary>Runs an incremental search index operation to its end, and returns the number of iterations that it took.</summary>
     public static int Finish(IEnumerable<WorkStep> steps) => steps.Count();
 
     public static RespValue ReplyOf(QueryScope scope)
@@ -63,7 +63,7 @@ internal sealed class StepwiseQueryFixture : IDisposable
         return part.WrittenMemory;
     }
 
-    /// <summary>Answers a request, and calls <paramref name="afterStep"/> with the number of each step, from 0.</summary>
+    /// <summary>Runs a search request to completion and returns its reply. Calls <paramref name="afterStep"/> each time the query yields, with a count that starts at 0.</summary>
     public RespValue Answer(IQueryRequest request, Action<int>? afterStep = null)
     {
         QueryScope scope = NewScope();

@@ -2,7 +2,7 @@ using AkkaKv.Commands.Cluster;
 
 namespace AkkaKv.Tests.Search.Shards;
 
-/// <summary>Searches while the slot of hello moves from the first shard to the second, or a master fails.</summary>
+/// <summary>Tests search queries that run while the hash slot of the key "hello" moves from the first shard to the second, or while a master fails.</summary>
 public sealed class SearchDuringChangesTests : ShardedSearchTest
 {
     public SearchDuringChangesTests() => Fill();

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
-/// <summary>One side of a comparison: a value of the document or a literal of the path.</summary>
+/// <summary>An operand of a comparison in a JSON path filter: a value from the document, or a literal from the path.</summary>
 internal readonly ref struct FilterOperand
 {
     public FilterOperand(JsonValue value)
@@ -60,12 +60,10 @@ internal readonly ref struct FilterOperand
     public JsonValue Container { get; }
 }
 
-/// <summary>
-/// The comparisons of filters. Numbers compare by value, strings by their bytes, containers only for equality, and values of different types not at all.
-/// </summary>
+/// <summary>Evaluates the comparisons in JSON path filters. Numbers compare by value, strings by their bytes, and arrays and objects only for equality. Values of different types are not comparable.</summary>
 internal sealed class FilterComparison(JsonPathStepBudget budget)
 {
-    /// <summary>Comparing this many bytes of a string or a name costs one step of the JSON path's evaluation budget.</summary>
+    /// <summary>The number of bytes of a string or member name that can be compared for one unit of a JSON path's evaluation budget.</summary>
     public const int BytesPerStep = 32;
 
     private readonly RegexPatternCache _patterns = new(budget);
@@ -106,8 +104,7 @@ internal sealed class FilterComparison(JsonPathStepBudget budget)
         JsonChildEnumerator others = right.GetEnumerator();
         foreach (JsonChild child in left)
         {
-            // Try the other container's child at the same position first. Object members are usually in the same order, and array elements all have the same
-            // empty name.
+            // To find the matching child in the other JSON array or object, try the same position first. Object members are usually in the same order, and array elements always match there because their names are all empty.
             others.MoveNext();
             JsonValue other = others.Current.Value;
             bool isFound = budget.TrySpend(child.Name.Length / BytesPerStep)
