@@ -83,7 +83,7 @@ internal sealed class NodeProcess : INodeListener
         _shell.OnExited(ProcessExit.WrongConfiguration);
     }
 
-    /// <summary>Starts the node. Returns false if the configuration must be read again, because the files that belong to it have changed.</summary>
+    /// <summary>Starts the node. Returns false if files that the configuration depends on have changed, so that the caller must reload it and try again.</summary>
     private bool TryStart(RunningNodeHandles life, LoadedConfiguration configuration)
     {
         NodeSettings settings = life.Settings;
@@ -162,7 +162,7 @@ internal sealed class NodeProcess : INodeListener
         life?.Dispose();
     }
 
-    /// <summary>The resources of one run of the node, in the order in which they are acquired.</summary>
+    /// <summary>The resources that the node holds from one start to the next stop, listed in the order in which they are acquired.</summary>
     private sealed class RunningNodeHandles(NodeSettings settings, ILoggerFactory loggers) : IDisposable
     {
         public NodeSettings Settings => settings;

@@ -3,10 +3,10 @@ namespace AkkaKv.Keyspace;
 /// <summary>Counts a database's keys per key group (hash slot).</summary>
 internal sealed class KeyGroupCounts(KeySlotGrouping grouping)
 {
-    // Allocated with the first key, because most databases of a store never have one.
+    // The key count of each hash slot. Allocated when the first key is added, because most databases stay empty.
     private int[] _counts = [];
 
-    /// <summary>How the keys are grouped.</summary>
+    /// <summary>The mapping of keys to groups (hash slots).</summary>
     public KeySlotGrouping Grouping => grouping;
 
     public int this[int group] => _counts.Length == 0 ? 0 : _counts[group];

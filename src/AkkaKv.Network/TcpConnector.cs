@@ -124,7 +124,7 @@ public static class TcpConnector
         }
     }
 
-    /// <summary>Returns the connection attempt that ends first; null if none ends before the next address is due to be tried.</summary>
+    /// <summary>Returns the first of the running connection attempts to finish; null if none finishes before it is time to try the host's next address.</summary>
     private static async Task<Task<Socket>?> FirstOfAsync(List<Task<Socket>> attempts)
     {
         var first = Task.WhenAny(attempts);
@@ -242,7 +242,7 @@ public static class TcpConnector
         }
         catch (SocketException)
         {
-            // This machine does not currently have the source address.
+            // The configured source address is not assigned to this machine at the moment, so connect without binding to it.
         }
     }
 
@@ -254,7 +254,7 @@ public static class TcpConnector
         }
         catch (SocketException)
         {
-            // The attempt has failed, so there is no socket to close.
+            // The connection attempt has failed, so there is no socket to close.
         }
     }
 

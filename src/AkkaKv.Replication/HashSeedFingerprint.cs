@@ -3,10 +3,7 @@ using System.Security.Cryptography;
 
 namespace AkkaKv.Replication;
 
-/// <summary>
-/// A fingerprint by which a replica and its master compare their hash seeds without revealing them. SCAN cursors are valid only for one seed. So a replica with
-/// another seed gets a full resynchronisation, which includes the seed, even if it has the right data.
-/// </summary>
+/// <summary>A fingerprint that lets a replica and its master compare their hash table seeds without revealing them. SCAN cursors are valid only for one seed, so a replica with a different seed gets a full resynchronisation, which carries the seed, even if its data is up to date.</summary>
 public static class HashSeedFingerprint
 {
     private const int Length = 8;

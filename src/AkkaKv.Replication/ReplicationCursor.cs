@@ -12,9 +12,7 @@ public sealed class ReplicationCursor
     private long _heldStart;
     private bool _isReleased;
 
-    /// <summary>
-    /// The newest block at the time the cursor was cut off (for example for lagging too far). Later blocks are reused without regard to this reader.
-    /// </summary>
+    /// <summary>The newest block of the replication buffer at the time this cursor was cut off, for example for lagging too far. Later blocks may be reused although the cursor has not read them.</summary>
     private ReplicationBlock? _lastBlock;
 
     internal ReplicationCursor(ReplicationBlock block, long offset, long lagMax)
@@ -29,7 +27,7 @@ public sealed class ReplicationCursor
     /// <summary>The offset of the last byte consumed. Safe from any thread.</summary>
     public long Offset => Volatile.Read(ref _offset);
 
-    /// <summary>The maximum lag in bytes, 0 for no limit. Belongs to the writer's thread.</summary>
+    /// <summary>How many bytes the cursor may lag behind the end of the replication stream before it is cut off; 0 for no limit. Use only on the thread that writes the buffer.</summary>
     public long LagMax { get; set; }
 
     /// <summary>
@@ -37,7 +35,7 @@ public sealed class ReplicationCursor
     /// </summary>
     public bool IsOverrun => Volatile.Read(ref _lastBlock) is not null;
 
-    /// <summary>Blocks that start at or after this offset must not be overwritten, because the cursor's reader may be using them.</summary>
+    /// <summary>Blocks of the replication buffer that start at or after this offset must not be overwritten, because the cursor's reader may be using them.</summary>
     internal long HeldStart => Volatile.Read(ref _heldStart);
 
     /// <summary>The number of replication stream bytes that the cursor has not read yet.</summary>
@@ -59,7 +57,7 @@ public sealed class ReplicationCursor
         return _block.Bytes.Slice(_inBlock, _block.Length - _inBlock);
     }
 
-    /// <summary>Adds the next bytes to a list for a scatter send, up to about <paramref name="bytesMax"/>; returns how many bytes it added.</summary>
+    /// <summary>Adds the next unread parts of the replication stream to a list of buffers for a vectored send, up to <paramref name="bytesMax"/> bytes. Returns the number of bytes added.</summary>
     public int Peek(IList<ReadOnlyMemory<byte>> segments, int bytesMax)
     {
         MoveToUnread();
@@ -107,7 +105,7 @@ public sealed class ReplicationCursor
     /// </summary>
     public void GoTo(ReplicationCursor other)
     {
-        // The other cursor's blocks stay retained during the move, so nothing between the two positions is overwritten.
+        // Retain the buffer from the earlier of the two cursors' positions while switching, so that nothing between them is overwritten.
         Volatile.Write(ref _heldStart, Math.Min(_heldStart, other._heldStart));
         (_block, _inBlock) = (other._block, other._inBlock);
         Volatile.Write(ref _offset, other._offset);
@@ -118,12 +116,12 @@ public sealed class ReplicationCursor
 
     internal bool TryRelease() => !_isReleased && (_isReleased = true);
 
-    /// <summary>Read Next before the cut-off marker: a reader that sees a block added after it was cut off then also sees that it was cut off.</summary>
+    /// <summary>Returns the next buffer block that this cursor may read. <c>Next</c> must be read before <c>_lastBlock</c>: a reader that sees a block appended after its cursor was cut off is then sure to see the cut-off too.</summary>
     private ReplicationBlock? After(ReplicationBlock block) => block.Next is { } next && block != Volatile.Read(ref _lastBlock) ? next : null;
 
     private void MoveToUnread()
     {
-        // Read Next before the length: a block that has a successor has its final length.
+        // Read a buffer block's <c>Next</c> before its length, because the length is final only once the block has a successor.
         while (After(_block) is { } next && _inBlock == _block.Length)
         {
             _block = next;

@@ -41,16 +41,16 @@ public sealed class UpstreamLink(UpstreamSettings settings)
 
     public UpstreamState State { get; private set; }
 
-    /// <summary>Whether each piece of the stream is confirmed as soon as it is applied, because the master's clients wait for the confirmation.</summary>
+    /// <summary>Whether the replica sends REPLCONF ACK as soon as it has applied new commands, because the master's clients are waiting for that confirmation.</summary>
     public bool ConfirmsAtOnce { get; set; }
 
-    /// <summary>The highest replication offset that the replica may acknowledge, because it could still lose later writes.</summary>
+    /// <summary>The highest replication offset that the replica may confirm to its master. Writes beyond this offset could still be lost on the replica.</summary>
     public long KeptOffset { get; set; } = long.MaxValue;
 
-    /// <summary>The fsynced offset, which is sent with every confirmation; null without an append-only file.</summary>
+    /// <summary>The replication offset up to which the replica has fsynced its append-only file, sent to the master with every REPLCONF ACK; null without an append-only file.</summary>
     public long? FsyncedOffset { get; set; }
 
-    /// <summary>When <see cref="Step"/> wants a <see cref="UpstreamInput.UpstreamTimerTick"/> at the latest.</summary>
+    /// <summary>The latest time at which the host must call <see cref="Step"/> with a <see cref="UpstreamInput.UpstreamTimerTick"/>.</summary>
     public long NextDeadline => State switch
     {
         UpstreamState.Stopped => long.MaxValue,
@@ -124,11 +124,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
     }
 
-    /// <summary>
-    /// Consumes bytes from the master and returns how many were consumed. If none were consumed while <see cref="UpstreamState.Streaming"/>, the bytes are
-    /// commands for the caller to execute. If only some were, the caller performs the effects and passes the rest again; in <see cref="UpstreamState.Loading"/>
-    /// only after reporting the result of the load.
-    /// </summary>
+    /// <summary>Consumes bytes received from the master and returns their count. A result of 0 in the state <see cref="UpstreamState.Streaming"/> means that the bytes are commands for the caller to execute. If bytes are left over, the caller must perform the effects and then pass those bytes again. In the state <see cref="UpstreamState.Loading"/>, it must first report the result of the snapshot load.</summary>
     public int Receive(long now, ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox)
     {
         if (!IsConnected)
@@ -201,7 +197,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 AskSync(now, outbox);
                 break;
             case UpstreamState.AwaitsSync:
-                // An empty line says only that the master is alive and still preparing.
+                // Ignore empty lines, which the master sends as keepalives while it prepares its answer to PSYNC.
                 if (line.Length > 0)
                 {
                     AnswerSync(now, line, outbox);
@@ -269,10 +265,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
     }
 
-    /// <summary>
-    /// A failover target that has taken over answers PSYNC like any master. If that answer was lost, it refuses the repeated request because it is a master
-    /// now. If this node then became a master again, as Redis does, there would be two masters.
-    /// </summary>
+    /// <summary>Handles the reply to PSYNC FAILOVER. If an earlier reply was lost, the promoted replica refuses the repeated request because it is already a master, so that error counts as success. Aborting the failover, as Redis does, would leave two masters.</summary>
     private void AnswerFailover(string line, List<UpstreamEffect> outbox)
     {
         var accepted = line.StartsWith("+FULLRESYNC", StringComparison.Ordinal) || line.StartsWith("+CONTINUE", StringComparison.Ordinal)
@@ -342,7 +335,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         _pauses.BeginStream(Settings);
         outbox.Add(UpstreamEffect.LinkUp.Instance);
 
-        // Confirm at once: a master that streamed the snapshot sends commands only after this confirmation.
+        // Send REPLCONF ACK at once: after a diskless snapshot transfer, the master sends no commands until it gets one.
         Send(now, _handshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
     }
 
@@ -397,7 +390,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         Wait(outbox);
     }
 
-    /// <summary>Fails the link and waits minutes before reconnecting, because each attempt costs the master a snapshot.</summary>
+    /// <summary>Closes the replication link after a snapshot that cannot be loaded, and waits minutes before reconnecting, because each attempt makes the master take a new snapshot.</summary>
     private void BackOff(long now, string reason, List<UpstreamEffect> outbox)
     {
         if (!_hasMetUnsupported)

@@ -33,7 +33,7 @@ internal sealed class PidFile : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Delete a partly written id, which would name another process.
+            // Delete a partly written pid file, because a truncated process id could name another process.
             if (isOpened && new FileInfo(path) is { Exists: true, Length: > 0 })
             {
                 DurableFiles.TryDelete(SystemDisk.Instance, path);
@@ -56,7 +56,7 @@ internal sealed class PidFile : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Ignored: a stale pid file names a process that no longer exists.
+            // Failing to delete the pid file is harmless: it only names a process that no longer exists.
         }
     }
 }

@@ -2,7 +2,7 @@ using AkkaKv.Network.Tls;
 
 namespace AkkaKv.Settings;
 
-/// <summary>Passwords that are probably missing. They are only warnings, because a process does not see the configurations of the others.</summary>
+/// <summary>Finds passwords that are probably missing from the configuration. These are warnings rather than errors, because a process cannot see the other nodes' configurations.</summary>
 public static class PasswordWarnings
 {
     private const string ExampleSecret = "only-for-trying-out";

@@ -8,10 +8,10 @@ namespace AkkaKv.Settings;
 /// </summary>
 public static class RedisParameters
 {
-    /// <summary>The section of the parameters that have no setting of their own.</summary>
+    /// <summary>The HOCON section that holds the Redis CONFIG parameters that have no dedicated AkkaKv setting.</summary>
     public const string Section = "akkakv.parameters";
 
-    /// <summary>All paths that <see cref="Section"/> can have.</summary>
+    /// <summary>The full paths of all settings that may appear in the HOCON section <see cref="Section"/>.</summary>
     public static IEnumerable<string> PathsOfSection =>
         ConfigTable.All.Where(parameter => parameter is { IsAdjustable: true, Path: null }).Select(parameter => $"{Section}.{parameter.Name}");
 

@@ -62,9 +62,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         }
     }
 
-    /// <summary>
-    /// Reads the settings of all CONFIG parameters up to the given one, in the order of reference.conf. This only affects the order in which errors are listed.
-    /// </summary>
+    /// <summary>Reads the settings of all CONFIG parameters up to and including <paramref name="last"/>, in the order of reference.conf. Reading them early only changes the order in which errors are listed.</summary>
     public void ReadRowsThrough(ConfigParameter last)
     {
         foreach (string path in entries.Keys.TakeWhile(path => path != last.Path).Where(ConfigTable.ByPath.ContainsKey))
@@ -86,7 +84,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         return _values;
     }
 
-    /// <summary>Reports a problem found by the caller, for rules over several settings.</summary>
+    /// <summary>Records a configuration error that the caller has found, such as a conflict between several settings.</summary>
     public void Report(string path, string message) => _problems.Add(new SettingsProblem(path, message));
 
     /// <inheritdoc cref="SettingEntry.IsRewritten"/>
@@ -147,7 +145,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         return string.Join(' ', words);
     }
 
-    /// <summary>The password itself, or the content of the file named in PATH-file.</summary>
+    /// <summary>Reads a password from the setting at the given path, or from the file named by the setting of the same name with the suffix <c>-file</c>.</summary>
     public string Password(string path) => Secrets.Read(path).Current;
 
     /// <summary>Reads a boolean setting: on/off, yes/no or true/false.</summary>

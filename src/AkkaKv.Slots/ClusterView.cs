@@ -33,24 +33,24 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
     /// <summary>Whether a shard has slots, or is the target of a move.</summary>
     public bool HasOrAwaitsSlots(string shardName) => map is not null && (map.RangesOf(shardName).Count > 0 || map.Moves.Any(move => move.To == shardName));
 
-    /// <summary>Returns a cluster view with the given slot map, if that map is newer.</summary>
+    /// <summary>Returns a copy of this cluster view with the given slot map, or the view unchanged if that map is not newer.</summary>
     public ClusterView With(SlotMap next) => next.Version <= (map?.Version ?? 0) ? this : new ClusterView(next, shards);
 
     /// <summary>Returns a cluster view with the given shard, unless a later epoch of that shard is known.</summary>
     public ClusterView With(Shard shard) => With([shard]);
 
-    /// <summary>Returns a cluster view with the given shards, except those for which a later epoch is known.</summary>
+    /// <summary>Returns a copy of this cluster view in which the given shards are added or updated. A shard is skipped if the view already has it with a later epoch.</summary>
     public ClusterView With(IEnumerable<Shard> told)
     {
         var news = told.Where(shard => Find(shard.Name) is not { } known || (known.Epoch <= shard.Epoch && !known.Equals(shard))).ToList();
         return news.Count == 0 ? this : Replace(news);
     }
 
-    /// <summary>Returns a cluster view with the given shards, even if later epochs of them are known.</summary>
+    /// <summary>Returns a copy of this cluster view in which the given shards are added or replaced, even if the view has them with later epochs.</summary>
     public ClusterView Replace(IEnumerable<Shard> told) =>
         new(map, [.. told.UnionBy(shards, shard => shard.Name).OrderBy(shard => shard.Name, StringComparer.Ordinal)]);
 
-    /// <summary>The shards of which this view knows a later failover than <paramref name="told"/> does.</summary>
+    /// <summary>Returns this cluster view's version of each shard in <paramref name="told"/> for which the view has a later epoch.</summary>
     public IReadOnlyList<Shard> NewerThan(IEnumerable<Shard> told) =>
         [.. told.Where(shard => Find(shard.Name)?.Epoch > shard.Epoch).Select(shard => Find(shard.Name)!)];
 

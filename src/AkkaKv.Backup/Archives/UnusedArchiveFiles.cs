@@ -3,14 +3,14 @@ using AkkaKv.Backup.Stores;
 
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>Files and folders of a backup that its manifest does not use.</summary>
+/// <summary>The files and folders of a backup that its manifest no longer refers to, or never did.</summary>
 internal sealed class UnusedArchiveFiles
 {
     public List<string> Files { get; } = [];
 
     public List<string> Folders { get; } = [];
 
-    /// <summary>Finds the leftovers of runs up to <paramref name="lastRun"/>. Files whose names do not follow the archive format are ignored.</summary>
+    /// <summary>Finds the unused files and folders that backup runs numbered up to <paramref name="lastRun"/> have left behind. Files whose names do not follow the archive format are ignored.</summary>
     public static async Task<UnusedArchiveFiles> FindAsync(ArchiveFiles files, string backup, Manifest manifest, int lastRun, CancellationToken stop)
     {
         var (found, pages, index) = (new UnusedArchiveFiles(), new ManifestPageReader(files), ArchiveNames.Index(backup));
@@ -23,7 +23,7 @@ internal sealed class UnusedArchiveFiles
         used = [.. (await pages.ReadChainsAsync(backup, manifest, stop)).Select(chain => Path.GetFileName(ArchiveNames.FolderOf(chain.Id)))];
         found.Folders.AddRange(Unused(ArchiveNames.Chains(backup), (await files.ListAsync(ArchiveNames.Chains(backup), stop)).Folders));
 
-        // List only the newest backup chains: no others were being written when a run ended, and listing all of them could take hours.
+        // Look for unused files only in the newest backup chains. An interrupted backup run cannot have been writing to an older chain, and listing all chains could take hours.
         foreach (var chain in manifest.Chains.Concat(manifest.EndedChains.Items))
         {
             var folder = ArchiveNames.FolderOf(chain.Id);

@@ -33,10 +33,7 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
 
     public bool Awaits(Checkpoint checkpoint) => _session?.Awaits(checkpoint) == true;
 
-    /// <summary>
-    /// Passes a checkpoint (a master's committed replication offset) to the replication link. If no link is open, it opens one, because the checkpoint proves
-    /// that the server is a working master.
-    /// </summary>
+    /// <summary>Passes a checkpoint (a master's committed replication offset) to the backup's replication connection. If there is no connection, it opens one, because the checkpoint proves that the server is a working master.</summary>
     public void Commit(Checkpoint checkpoint)
     {
         if (_session is not null)
@@ -76,7 +73,7 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
         }
     }
 
-    /// <summary>The log has reached a checkpoint that was taken while the link was streaming.</summary>
+    /// <summary>Records that the backup has caught up with the master: its replication log has reached a checkpoint (a committed offset) that was taken while the backup was streaming.</summary>
     public void NoteCaughtUp()
     {
         if (_isRecovering)
@@ -98,7 +95,7 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
         Log = null;
     }
 
-    /// <summary>Closes the replication link. A later run may continue the log, unless the backup chain was ended.</summary>
+    /// <summary>Closes the replication connection to the master. A later backup run may go on recording from the same offset, unless the backup chain was ended.</summary>
     public void Dispose()
     {
         _closed.Cancel();
@@ -112,7 +109,7 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
             await _session.RunAsync();
         }
 
-        // A snapshot is expensive for the master, so back off after each snapshot whose log did not catch up with the master.
+        // Taking a snapshot is expensive for the master. So wait longer before each retry if the last attempt took a snapshot but then failed to catch up with the master's replication stream.
         if (_hasTakenSnapshot)
         {
             _retryMs = Math.Min(_retryMs * 3, RetryMaxMs);

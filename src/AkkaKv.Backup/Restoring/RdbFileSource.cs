@@ -56,7 +56,7 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
             (keys, expired) = (keys + check.Counts.Keys, expired + replay.ExpiredKeys);
         }
 
-        // A file without keys may be that of a shard without slots, which still has indexes that were dropped.
+        // Use the index definitions of RDB files without keys only if no file has keys. Such a file may come from a shard without slots, which still lists indexes that have since been dropped.
         if (keys == 0)
         {
             _indexes = ofEmptyFiles;
@@ -100,7 +100,7 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
 
     public void Dispose() => _files.ForEach(file => file.Dispose());
 
-    /// <summary>Returns the slots that have keys in several files.</summary>
+    /// <summary>Plans the order in which the RDB files are restored, so that the file with the most keys of a hash slot is written last. Returns the slots that have keys in several files.</summary>
     private SlotSet PlanPasses(long[][] counts)
     {
         var lost = counts.Select(_ => new List<SlotRange>()).ToArray();

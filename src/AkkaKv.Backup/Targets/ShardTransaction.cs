@@ -23,7 +23,7 @@ internal sealed class ShardTransaction
     /// <summary>Called for each command that has failed inside EXEC. Null: such an error is thrown.</summary>
     public Action<int, string>? OnError { get; init; }
 
-    /// <summary>Called once if the transaction was applied, which may only turn out on a later connection.</summary>
+    /// <summary>Called once if the target has applied the transaction. If the connection breaks, that may only become known after reconnecting.</summary>
     public Action? OnApplied { get; init; }
 
     /// <summary>Returns the buffer into which the caller must write one command.</summary>

@@ -2,14 +2,8 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>
-/// One run's ownership of a target: it keeps a marker key in each shard, keeps import-mode on, and uses the marker keys to detect lost writes after a failure.
-/// </summary>
-/// <remarks>
-/// Every transaction sets a new value of its shard's marker key, under a WATCH that was acknowledged before the transaction was sent. A new connection first
-/// rewrites each marker key, wherever its slot is by then. That aborts any transaction still in flight, so the value shows for certain whether the last one was
-/// applied. Any other value means lost writes, or a newer run.
-/// </remarks>
+/// <summary>A restore or copy run's exclusive claim on its target cluster. It keeps a marker key in each shard, keeps import-mode on, and uses the marker keys to detect lost writes after a failure.</summary>
+/// <remarks>Every transaction writes a new value to its shard's marker key, under a WATCH that was acknowledged before the transaction was sent. After reconnecting, the job first rewrites each marker key, on whichever shard owns it by then. This aborts any transaction still in flight, so the key's value shows for certain whether the last transaction was applied. An unexpected value means that writes were lost, or that a newer run has taken over.</remarks>
 internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, TargetOptions options)
 {
     private readonly JobMarkerValue _identity = new(options.Job, options.Description, loop.Machine.Random.NextHex(16));
@@ -26,7 +20,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     private long _knownSinceMs;
     private long _sequence;
 
-    /// <summary>Whether import-mode is turned on and expected to stay on.</summary>
+    /// <summary>Whether the job turns on <c>import-mode</c> at the target's masters and expects it to stay on.</summary>
     public bool KeepsImportMode { get; set; }
 
     /// <summary>
@@ -34,19 +28,13 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     /// </summary>
     public bool IsComplete { get; set; }
 
-    /// <summary>
-    /// The position at which the job was suspended, and the target's key count at that time. Both are stored in the job's progress marker keys, unless the
-    /// target has lost data.
-    /// </summary>
+    /// <summary>How far the restore or copy had got when it was suspended, and the target's key count at that time. Both are stored in the job's progress marker keys, unless the target has lost data.</summary>
     public (string Position, long Keys)? Suspension { get; set; }
 
     /// <summary>The slots that may have lost data since the caller last reset this set.</summary>
     public SlotSet Lost { get; set; } = SlotSet.None;
 
-    /// <summary>
-    /// The progress marker keys that a suspended run left on the target, whose data the caller may want to keep. If these keys have changed when this run
-    /// starts, all hash slots are treated as having lost data.
-    /// </summary>
+    /// <summary>The progress marker keys that a suspended restore or copy left on the target, if the caller may want to keep that run's data. If the keys have changed by the time this run starts, all hash slots are treated as having lost data.</summary>
     public IReadOnlyDictionary<string, string>? Inherited { get; set; }
 
     /// <summary>
@@ -58,7 +46,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         $"The target's marks are gone, as after a promotion. This {job} has stopped, because clients may be using it. If nobody promoted it, it has lost data: "
             + $"start again with --replace.");
 
-    /// <summary>Like <see cref="TargetMasters.RetryAsync"/>, but the outcome of every earlier transaction is known before the step runs.</summary>
+    /// <summary>Runs an operation on the target with retries, like <see cref="TargetMasters.RetryAsync"/>. Before each attempt, it determines whether every earlier transaction was applied.</summary>
     public Task RetryAsync(Func<Task> step, CancellationToken stop) => masters.RetryAsync(
         async () =>
         {
@@ -78,7 +66,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         return transaction.RunAsync(shard, mark, value, KeepsImportMode, stop);
     }
 
-    /// <summary>Repeats a transaction at every master until all have run it without a change of masters or slots.</summary>
+    /// <summary>Runs a transaction on every master of the target. Starts over if a master or the slot assignment changes before all have run it.</summary>
     public Task RunEverywhereAsync(Func<TargetShard, ShardTransaction> transaction, CancellationToken stop) => RetryAsync(
         async () =>
         {
@@ -87,7 +75,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         },
         stop);
 
-    /// <summary>Brings <see cref="Lost"/> up to date without writing.</summary>
+    /// <summary>Checks whether the target has lost data, and adds the affected hash slots to <see cref="Lost"/>, without writing any data.</summary>
     public Task CheckAsync(CancellationToken stop) => RetryAsync(
         () => masters.EachAsync(async shard =>
         {
@@ -134,8 +122,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
 
         await masters.EachAsync(shard => FenceAsync(shard, found, stop));
 
-        // The job's progress marker keys are written after any keys that slot moves have imported. So from then on, an intact marker key shows that its whole
-        // shard has lost no writes.
+        // Write each shard's marker key again, now after any keys that slot moves have brought to the shard. From here on, an intact marker key proves that the whole shard has lost no writes.
         await masters.EachAsync(
             shard => RunAsync(shard, KeepsImportMode ? new ShardTransaction().With(0, "CONFIG", "SET", "import-mode", "yes") : new(), stop));
         _marks.RemoveAll(mark => !_markOf.ContainsValue(mark));
@@ -179,7 +166,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         }
     }
 
-    /// <summary>A promoted standby must not be mistaken for one that has lost its data, which would be overwritten.</summary>
+    /// <summary>Throws if the marker keys are gone and the target appears to have been promoted to normal use. Such a target must not be mistaken for one that has lost its data, because the job would then overwrite it.</summary>
     private void RefuseFinishedTarget(SortedDictionary<string, string> found)
     {
         if (_known is { } known && found.Count == 0
@@ -222,7 +209,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
             return;
         }
 
-        // Before the first recovery has ended, nothing was written that could be lost.
+        // A changed marker key means lost data only if this run has completed its first check of the target or continues a suspended run. Otherwise nothing has been written yet.
         if (_known is not null || Inherited is not null)
         {
             Lose(mark.Slots, masters.OwnerOf(mark.Key), value is null ? "its mark is gone" : "its mark has an older value");
@@ -250,10 +237,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         }
     }
 
-    /// <summary>
-    /// Interrupts an earlier run that is still writing, which would otherwise win every race for its marker key. XX keeps a delayed duplicate of this SET from
-    /// recreating the key on a finished target.
-    /// </summary>
+    /// <summary>Stops an earlier restore or copy run that is still writing, by overwriting its marker key without WATCH; a watched transaction would lose every race against that run. The XX option keeps a delayed duplicate of this SET from recreating the key after the job has finished.</summary>
     private async Task<string> InterruptAsync(TargetShard shard, string key, CancellationToken stop)
     {
         var value = NextValue();
@@ -276,7 +260,7 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
 
             foreach (var (key, value) in surplus)
             {
-                // DELIFEQ makes a late duplicate of the deletion harmless. An earlier run's marker key needs DEL, because that run may keep changing the value.
+                // Delete this run's marker key with DELIFEQ, so that a delayed duplicate of the command does no harm. An earlier run's marker key needs DEL, because that run may keep changing the value.
                 await masters.OwnerOf(key).Connection.RequireAsync(JobMarkerValue.Parse(value).Run == _identity.Run
                     ? ["DELIFEQ", key, value]
                     : ["DEL", key], stop);

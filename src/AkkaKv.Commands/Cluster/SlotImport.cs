@@ -10,7 +10,7 @@ internal sealed class SlotImport(SlotMove move, ClientSession session)
 {
     public SlotMove Move { get; } = move;
 
-    /// <summary>The id of the connection from the move's source master; later connections have larger ids.</summary>
+    /// <summary>The client id of the connection from the slot move's source master. Connections opened later have larger ids.</summary>
     public long SessionId { get; } = session.Id;
 
     /// <summary>The connection from the move's source master; null once it has closed.</summary>

@@ -42,7 +42,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
     public static bool IsRedirection(ReadOnlySpan<byte> error) =>
         error.StartsWith("MOVED "u8) || error.StartsWith("CLUSTERDOWN "u8) || error.StartsWith("CROSSSLOT "u8) || error.StartsWith("TRYAGAIN "u8);
 
-    /// <summary>The cluster error for a request; empty if this node serves it. The flags include those of its script or transaction.</summary>
+    /// <summary>Returns the cluster error for a request, such as MOVED or CROSSSLOT; empty if this node serves the request. For a script or a transaction, <paramref name="flags"/> includes the flags of its contents.</summary>
     public ReadOnlySpan<byte> Check(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request, CommandFlags flags)
     {
         if ((row.Keys.Count == 0 && row != engine.ExecRow) || IsCheckedAtExec(session, row))
@@ -94,7 +94,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
 
         if (slots.IsHeld && !engine.Replication.IsReplica)
         {
-            // The request is held and checked again later.
+            // Return no error while the hash slot is being handed over: the request waits and is checked again later.
             return default;
         }
 
@@ -113,7 +113,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             survey.Commands[slots.First]++;
         }
 
-        // Shard channel messages reach the replicas too.
+        // A replica may serve shard pub/sub commands, because messages on shard channels are replicated.
         bool mayRead = (session.ReadsReplicas && !isChanging) || row.Has(CommandFlags.PubSub);
         return !engine.Replication.IsReplica || session.IsRouted || mayRead ? default : Moved(cluster, slots.First);
     }
@@ -141,7 +141,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
     /// <param name="cluster">The node's view of the cluster.</param>
     /// <param name="caller">The client that runs the script.</param>
     /// <param name="flags">The flags that the script declares.</param>
-    /// <param name="slot">The slot of the script's declared or previously used keys; updated to this request's slot.</param>
+    /// <param name="slot">The hash slot of the keys that the script has declared or used so far. On success it is set to the slot of this call's keys.</param>
     /// <param name="row">The command that the script calls.</param>
     /// <param name="request">The arguments of the script's call.</param>
     public ReadOnlySpan<byte> CheckScriptCall(ClusterState cluster, ClientSession caller, ScriptFlags flags, ref int slot, CommandRow row, in Arguments request)
@@ -163,7 +163,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             return "ERR Script attempted to access a non local key in a cluster node"u8;
         }
 
-        // A router's client does not know which slots share a node, so its script would work only until they move.
+        // A script from a router's client must stay in one hash slot. That client does not know which slots share a node, so a multi-slot script would break as soon as a slot moved.
         bool mayChangeSlot = !caller.IsRouted && (flags & (ScriptFlags.Compatibility | ScriptFlags.AllowCrossSlotKeys)) != 0;
         if (slots.AreDifferent || (slot >= 0 && slot != slots.First && !mayChangeSlot))
         {
@@ -196,8 +196,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             return "ERR Script attempted to access the whole keyspace, but runs on one of several shards; send this command outside of a script"u8;
         }
 
-        // Refuse a script's write to all keys while a hash slot is changing owner. If the script declared a key of another slot, it was not made to wait for
-        // that move.
+        // Refuse a script's FLUSHALL, FLUSHDB or SWAPDB while any hash slot is being handed over. A script whose declared keys are in another slot did not have to wait for that handover before it started.
         return cluster.HoldsAny && row.Has(CommandFlags.Write) && !engine.Replication.IsReplica
             ? "ERR Script attempted to change all keys while a slot is changing its shard"u8
             : default;
@@ -208,7 +207,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
 
     private bool IsAwaited(ClusterState cluster, int slot) => cluster.MayAwaitAny && cluster.IsAwaited(slot, engine.Server.TimestampNanoseconds / 1_000_000);
 
-    /// <summary>A router resends the whole transaction if its slots have moved, so the redirection must come only at EXEC.</summary>
+    /// <summary>Whether the hash slot check of a queued command is deferred until EXEC. This applies to routers: they resend the whole transaction if its slots have moved, so they must be redirected only at EXEC.</summary>
     private bool IsCheckedAtExec(ClientSession session, CommandRow row) =>
         session is { IsRouted: true, Transaction: not null } && row != engine.ExecRow && !row.Has(CommandFlags.NeverQueued);
 
@@ -260,7 +259,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
         }
     }
 
-    /// <summary>Builds the MOVED error for the slot's master. For its own shard, a replica trusts its replication link over the cluster view.</summary>
+    /// <summary>Builds the MOVED error that names the master of a hash slot. If the slot belongs to this replica's own shard, it names the master that it replicates from, even if the cluster view differs.</summary>
     private byte[] Moved(ClusterState cluster, int slot)
     {
         Shard owner = cluster.View.Find(cluster.View.Map!.OwnerOf(slot)!)!;
@@ -298,7 +297,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
                 return;
             }
 
-            // A router may combine keys of several slots that this shard owns.
+            // Keys in different hash slots are a CROSSSLOT error, except in a router's request, which may combine any slots that this shard owns.
             AreDifferent |= First >= 0 && !allowsDifferent;
             if (First < 0)
             {

@@ -45,7 +45,7 @@ public sealed class ForwardedClientRequest
     /// <summary>The encoded request; for EXEC, preceded by its transaction.</summary>
     public OutputBuffer Request { get; } = new();
 
-    /// <summary>How many replies come before the one that the client waits for.</summary>
+    /// <summary>The number of replies on the forwarding connection that come before the reply to the client's request.</summary>
     public int PrecedingReplyCount { get; }
 
     /// <summary>Cancelled when the client disconnects. The request must not be started after that.</summary>

@@ -33,7 +33,7 @@ internal static class HandlerFailureGuard
         }
         catch
         {
-            // After an internal error the client is disconnected; replicas must get neither a partial command nor a stream that lacks the command's effects.
+            // After an internal error, which disconnects the client, discard any partly propagated command. If data may have changed, mark the replication stream as diverged, because it lacks that change.
             if (engine.Propagation.Abandon() || MayHaveChanged(engine, context, row, usedBefore))
             {
                 engine.Replication.Diverged();
@@ -67,7 +67,7 @@ internal static class HandlerFailureGuard
                 context.Database.Remove(context.Args[position]);
             }
 
-            // The command may have stored some fields without signalling the change.
+            // Schedule the key for reindexing, because the failed command may have stored some fields without signalling the change.
             context.Engine.Indexes.Updates.Note(context.Args[position]);
         }
     }

@@ -62,7 +62,7 @@ internal sealed class LazyFree(IServerControl server, Store store)
         FreeInBackground(memory, memory.Keys, memory.Bytes);
     }
 
-    /// <summary>Frees a Lua state in the background. As with values, it counts in the statistics only above the lazy-free threshold.</summary>
+    /// <summary>Frees a Lua state in the background. Its scripts count in the lazy-free statistics only if their number exceeds the lazy-free threshold.</summary>
     public void FreeInBackground(IDisposable lua, int scripts) => FreeInBackground(lua, scripts > TypeOperations.LazyFreeThreshold ? scripts : 0, bytes: 0);
 
     private void FreeInBackground(IDisposable memory, long objects, long bytes)
@@ -72,17 +72,14 @@ internal sealed class LazyFree(IServerControl server, Store store)
         server.FreeInBackground(new PendingLazyFree(this, memory, objects, bytes));
     }
 
-    /// <summary>CONFIG RESETSTAT: resets the count of freed objects, but not of pending ones.</summary>
+    /// <summary>Resets the count of lazily freed objects for CONFIG RESETSTAT. The count of objects that still wait to be freed is kept.</summary>
     public void ResetStatistics()
     {
         Interlocked.Exchange(ref _freedObjects, 0);
         _reclaimedAtReset = CountReclaimed();
     }
 
-    /// <summary>
-    /// Estimates how many large unlinked values have been freed. The store frees them incrementally, along with those of DEL, and reports only the number
-    /// pending. So the estimate is unlinked minus pending, and it never decreases.
-    /// </summary>
+    /// <summary>Estimates how many large unlinked values have been freed. The store frees them incrementally, together with values removed by DEL, and reports only the total still pending. The estimate is the number unlinked minus the number pending, and never decreases.</summary>
     private long CountReclaimed()
     {
         long waiting = _unlinkedValues == _reclaimedValues ? 0 : Math.Min(_unlinkedValues - _reclaimedValues, store.ReclaimCount);

@@ -25,7 +25,7 @@ internal static class SecretArguments
         _ => false,
     };
 
-    /// <summary>Parses the options up to the argument, because a client name or key may also be spelled AUTH.</summary>
+    /// <summary>Whether an argument of HELLO or MIGRATE is a credential that follows AUTH or AUTH2. The options are parsed from the start, because a client name or a key could also be the word AUTH.</summary>
     private static bool FollowsLogin(in Arguments request, int optionsAt, int index)
     {
         bool isHello = optionsAt == HelloOptionsAt;

@@ -12,10 +12,7 @@ public interface IReplicationStream
     /// <summary>Appends a command that changes no data, for replicas only; the append-only file does not need it.</summary>
     void AppendForReplicas(ReadOnlySpan<byte> bytes) => Append(bytes);
 
-    /// <summary>
-    /// Whether anything consumes the stream; if not, commands need not be encoded. On a replica only the append-only file does, because sub-replicas get the
-    /// master's stream unchanged.
-    /// </summary>
+    /// <summary>Whether anything consumes the propagated commands; if not, they need not be encoded. On a replica the only possible consumer is the append-only file, because sub-replicas get the master's stream unchanged.</summary>
     bool HasConsumers(bool isReplica) => !isReplica;
 
     /// <summary>Reports that everything one request propagated has been appended, so the replication offset is now at a command boundary.</summary>

@@ -24,10 +24,10 @@ public sealed class Migration
     /// <summary>The commands to send: AUTH where it is needed, SELECT, then one RESTORE for each key.</summary>
     public OutputBuffer Request { get; }
 
-    /// <summary>The number of replies expected from the target.</summary>
+    /// <summary>The number of replies that MIGRATE expects from the target server.</summary>
     public int ReplyCount => Preliminaries + Keys.Count;
 
-    /// <summary>The number of replies (AUTH, SELECT) before those for the keys.</summary>
+    /// <summary>The number of replies from MIGRATE's target to AUTH and SELECT, which come before the replies to the RESTORE commands.</summary>
     public int Preliminaries { get; }
 
     /// <summary>The request to send if the target cannot read hashes with expiring fields; null if there are no such hashes.</summary>
@@ -46,7 +46,7 @@ public sealed class Migration
 /// A second MIGRATE request that resends the hashes with expiring fields in Valkey's format. Redis and Valkey have no common format for such hashes.
 /// </summary>
 /// <param name="Request">The commands of the retry: AUTH and SELECT again, then one RESTORE for each hash with expiring fields.</param>
-/// <param name="Replies">For each retried hash, the index of its reply to the first request.</param>
+/// <param name="Replies">For each hash that is sent again, the position of its RESTORE reply among the replies to the first attempt.</param>
 public sealed record ValkeyMigrationRetry(byte[] Request, IReadOnlyList<int> Replies);
 
 /// <summary>The target server of a MIGRATE.</summary>

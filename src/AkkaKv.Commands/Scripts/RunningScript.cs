@@ -103,7 +103,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
         Start();
     }
 
-    /// <summary>Starts the run in which a library registers its functions.</summary>
+    /// <summary>Starts executing a function library's top-level code, which registers its functions.</summary>
     public void BeginLoad()
     {
         Caller = null;
@@ -204,7 +204,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
 
     void ISessionHost.OutputReady()
     {
-        // Does nothing: a script reads the replies to its calls itself.
+        // Does nothing, because a script reads each command's reply directly and has no connection to send it on.
     }
 
     void ISessionHost.Close(string reason)
@@ -256,7 +256,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
             return foreign;
         }
 
-        // A script that has started writing must continue, because its writes cannot be rolled back.
+        // Once a script has written, skip the checks of the server's state and memory: the script must continue, because its writes cannot be rolled back.
         if (HasWritten || fromMaster)
         {
             return default;

@@ -4,7 +4,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>An index of the catalog, and the scan that fills it with the keys that existed before it.</summary>
+/// <summary>A search index's entry in the catalog: the index itself, and the background scan that adds the keys that existed before it was created.</summary>
 /// <remarks>Keys that change during the scan are indexed by <see cref="IndexUpdates"/>, so the index is complete when the scan ends.</remarks>
 public sealed class SearchIndexCatalogEntry
 {
@@ -29,13 +29,13 @@ public sealed class SearchIndexCatalogEntry
     /// <summary>The index's definition.</summary>
     public IndexDefinition Definition => Index.Definition;
 
-    /// <summary>Whether the index has all its keys.</summary>
+    /// <summary>Whether the search index has finished its initial scan and contains all existing keys that match it.</summary>
     public bool IsBuilt => !_isScanning && _found.IsEmpty;
 
     /// <summary>The approximate fraction of the index's initial key scan that is done, from 0 to 1; exactly 1 only at the end.</summary>
     public double BuiltShare => IsBuilt ? 1 : Math.Min(0.99, (double)_scannedKeys / Math.Max(1, _store[0].Count));
 
-    /// <summary>Whether the index has vectors that are linked into a graph in the background.</summary>
+    /// <summary>Whether the search index has vector fields whose HNSW graph is built in the background.</summary>
     internal bool HasGraph { get; private set; }
 
     /// <summary>The number of queries that have run on the index.</summary>

@@ -44,7 +44,7 @@ public sealed class ServerStatistics
     /// <summary>The time spent on background expiry, in nanoseconds.</summary>
     public long ExpiryCycleNanoseconds { get; internal set; }
 
-    /// <summary>Keys removed to keep maxmemory.</summary>
+    /// <summary>The number of keys evicted to stay within <c>maxmemory</c>.</summary>
     public long EvictedKeys { get; internal set; }
 
     /// <summary>Clients disconnected because all clients together took too much memory.</summary>
@@ -56,7 +56,7 @@ public sealed class ServerStatistics
     /// <summary>Clients other than replicas that were disconnected because of <c>client-output-buffer-limit</c>.</summary>
     public long OutputLimitDisconnections { get; set; }
 
-    /// <summary>The values that the socket, replication and file counters had at the last CONFIG RESETSTAT.</summary>
+    /// <summary>The values of the network, replication and file counters at the last CONFIG RESETSTAT. These counters cannot be reset, so the values serve as a baseline.</summary>
     internal NonResettableCounters OutsideAtReset { get; private set; }
 
     /// <summary>The number of error replies sent.</summary>
@@ -132,7 +132,7 @@ public sealed class ServerStatistics
         CommandsProcessed++;
     }
 
-    /// <summary>Adds the time and outcome of a blocked command's reply. The call itself was counted when it blocked.</summary>
+    /// <summary>Adds to a command's statistics the time spent serving it after it was unblocked, and whether it failed. The call itself was counted when the command blocked.</summary>
     internal void RecordServed(CommandRow row, long nanoseconds, bool failed)
     {
         ref CommandStatistics command = ref _commands[row.Id];
@@ -140,7 +140,7 @@ public sealed class ServerStatistics
         command.Failed += failed ? 1 : 0;
     }
 
-    /// <summary>Takes note of how long garbage collections have stopped the process so far; called several times a second.</summary>
+    /// <summary>Updates the longest garbage collection pause from the process's total pause time so far. Called several times a second.</summary>
     internal void ObservePauses(TimeSpan total)
     {
         TimeSpan since = total - _pausesSeen;

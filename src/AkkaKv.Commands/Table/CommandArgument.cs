@@ -11,7 +11,7 @@ public sealed record CommandArgument
     /// <summary>The argument's type, as COMMAND DOCS names it.</summary>
     public required string Type { get; init; }
 
-    /// <summary>The keyword that precedes the value or stands alone; null for none. An empty token is an empty argument.</summary>
+    /// <summary>The keyword that precedes the argument's value, such as EX, or that is the whole argument; null if there is none. An empty keyword stands for the literal argument <c>""</c>.</summary>
     public string? Token { get; init; }
 
     /// <summary>The index of the key specification that finds this argument; -1 if it is not a key.</summary>
@@ -35,7 +35,7 @@ public sealed record CommandArgument
     /// <summary>The nested arguments: the members of a block argument, or the alternatives of a oneof argument.</summary>
     public IReadOnlyList<CommandArgument> Parts { get; init; } = [];
 
-    /// <summary>Whether the argument is a choice among its parts.</summary>
+    /// <summary>Whether the command argument has the type <c>oneof</c>: a choice of one of its nested arguments.</summary>
     public bool IsChoice => Type == CommandSyntax.Choice;
 
     /// <summary>The argument in usage notation, such as <c>[EX &lt;seconds&gt; | KEEPTTL]</c>.</summary>

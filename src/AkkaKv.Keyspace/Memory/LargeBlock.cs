@@ -66,10 +66,10 @@ internal unsafe struct LargeBlock
         return block;
     }
 
-    /// <summary>Adds a reference to a large block. The holder of the reference frees the block in the same way as the owner.</summary>
+    /// <summary>Adds a reference to a large memory block. Each holder releases its reference with <c>Free</c>, as the block's owner does.</summary>
     public static void Share(LargeBlock* block) => Interlocked.Increment(ref block->_others);
 
-    /// <summary>Whether a reader holds the block, so that it must not change. Once false, it stays false until the owner shares the block again.</summary>
+    /// <summary>Whether a reader holds a reference to the memory block, in which case the block must not be modified. Once false, this stays false until the block's owner shares it again.</summary>
     public static bool IsShared(LargeBlock* block) => Volatile.Read(ref block->_others) != 0;
 
     /// <summary>Releases one reference to a large memory block that is in no heap's list, and frees the block if that was the last reference.</summary>

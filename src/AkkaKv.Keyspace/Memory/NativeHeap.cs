@@ -43,9 +43,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>Bytes of the heap in use: blocks at their full size, headers of pages and blocks, and tables.</summary>
     public long UsedBytes { get; private set; }
 
-    /// <summary>
-    /// The initial value of a new entry's per-snapshot "visited" bits, chosen so that every running snapshot treats the entry as already visited.
-    /// </summary>
+    /// <summary>The initial "visited" bits of a new key's entry, one bit per snapshot. They are set so that every running snapshot treats the new key as already visited and skips it.</summary>
     public byte EntryMarks { get; set; }
 
     /// <summary>The initial LRU or LFU eviction data of a newly created key.</summary>
@@ -74,7 +72,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>Bytes taken from the operating system, in use or not.</summary>
     public long ReservedBytes => _pages.ReservedBytes + _largeBytes;
 
-    /// <summary>Bytes of pages and large blocks of which at least a part is in use.</summary>
+    /// <summary>The total size in bytes of the large allocations, and of the memory pages that are at least partly in use.</summary>
     public long ActiveBytes => _pages.ActiveBytes + _largeBytes;
 
     /// <summary>Bytes backed by physical memory: active bytes and free pages kept for reuse.</summary>
@@ -86,7 +84,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>Bytes of free pages that are kept for reuse.</summary>
     public long IdleBytes => _pages.IdlePages * PagePool.PageSize;
 
-    /// <summary>Notes a change in the number of values that wait in the <see cref="Values.ValueReclaimer"/>.</summary>
+    /// <summary>Adjusts the count of deleted values that wait to be freed by the <see cref="Values.ValueReclaimer"/>.</summary>
     public void CountReclaims(long change)
     {
         _reclaimCount += change;

@@ -6,6 +6,6 @@ namespace AkkaKv.Network.Tls;
 /// <param name="inner">The exception that caused the TLS failure, if any.</param>
 public sealed class TlsConfigurationException(string setting, string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>The last part of the path of the TLS setting that cannot be applied.</summary>
+    /// <summary>The name of the TLS setting that cannot be applied, without its path prefix; for example <c>cert-file</c>.</summary>
     public string Setting => setting;
 }

@@ -82,7 +82,7 @@ internal sealed class QuorumFile(IDisk disk, string directory)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // No acknowledged write depends on this fsync: with a missing or damaged quorum.json, the node is not assumed to have any write.
+            // A failed fsync can be ignored, because no acknowledged write depends on it: if quorum.json is missing or damaged, the node is not assumed to have any writes.
         }
     }
 }

@@ -2,7 +2,7 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Node.Health;
 
-/// <summary>The views of all sentinels, merged into one.</summary>
+/// <summary>The state of the cluster for health checks, merged from the reports of all sentinels.</summary>
 internal sealed class ObservedCluster
 {
     /// <summary>
@@ -24,7 +24,7 @@ internal sealed class ObservedCluster
         Sentinels = FindSentinels();
     }
 
-    /// <summary>The sentinels' views. Views from earlier releases are used only if there are no others.</summary>
+    /// <summary>The cluster state as reported by each sentinel. Reports from sentinels that run an older release are used only if there are no others.</summary>
     public IReadOnlyList<SentinelOutlook> Views { get; }
 
     /// <summary>The sentinel view with the newest slot map; null if no sentinel has answered.</summary>
@@ -42,7 +42,7 @@ internal sealed class ObservedCluster
         ? [.. Sentinels.Where(sentinel => sentinel.IsDeclared)]
         : [.. Sentinels.Where(sentinel => shard.Seen.Sentinels.Any(peer => KeyOf(peer) == sentinel.Process.Id))];
 
-    /// <summary>How many more sentinels are running than a failover needs, assuming the loss of those that <paramref name="isLost"/> selects.</summary>
+    /// <summary>How many running sentinels could still fail without making a failover impossible. Sentinels for which <paramref name="isLost"/> returns true count as failed already.</summary>
     public int CountSpareVotes(ObservedShard shard, Func<ObservedSentinel, bool>? isLost = null)
     {
         var voters = VotersOf(shard);

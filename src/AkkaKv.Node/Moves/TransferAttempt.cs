@@ -4,10 +4,7 @@ using static AkkaKv.Node.Moves.ExportStage;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>
-/// One attempt to give the target all keys of the moving slots, over one connection: the stages from <see cref="Clearing"/> to <see cref="HandingOver"/>. Used
-/// only inside the keyspace actor.
-/// </summary>
+/// <summary>One attempt to transfer all keys of the moving hash slots to the target shard over one connection. It covers the stages from <see cref="Clearing"/> to <see cref="HandingOver"/>. Used only inside the keyspace actor.</summary>
 internal sealed class TransferAttempt
 {
     private const long HoldMaxMs = 2_000;
@@ -56,7 +53,7 @@ internal sealed class TransferAttempt
 
     private long Now => _host.Now;
 
-    /// <summary>Takes the slot transfer's next step if the target is ready. Returns null while the attempt goes on.</summary>
+    /// <summary>Advances the slot transfer to its next stage if the target shard is ready. Returns the attempt's result, or null while it is still running.</summary>
     public TransferAttemptResult? Advance()
     {
         // Read replies first: the target may have sent an error before it closed the connection.
@@ -128,7 +125,7 @@ internal sealed class TransferAttempt
     {
         var reason = $"the target says: {error}";
 
-        // The target does not know of the slot move yet, or still has keys from an earlier move.
+        // Retry shortly after TRYAGAIN: the target shard does not know of the slot move yet, or still has keys from an earlier move.
         if (_state.Stage == Clearing && error.StartsWith("TRYAGAIN", StringComparison.Ordinal))
         {
             (_state.Problem, _isStartRefused) = (reason, true);
@@ -157,7 +154,7 @@ internal sealed class TransferAttempt
 
     private TransferAttemptResult? Check()
     {
-        // A user without permission for INFO can still move slots. A full target then answers OOM.
+        // If the slot move's target refuses INFO, for example for lack of permission, go on without checking its free memory. A target that runs out of memory then answers OOM.
         _target = _feed.Answer.StartsWith('-') ? new MoveTargetInfo(RoomBytes: null, _host.Quorum.IsOn) : MoveTargetInfo.Read(_feed.Answer);
         if (_target.Refusal(_host.Engine.Store.UsedMemory) is null)
         {
@@ -237,7 +234,7 @@ internal sealed class TransferAttempt
     {
         _feed.SendWrites();
 
-        // Forwarding writes counts as progress only while the target's backlog shrinks.
+        // While writes are forwarded to the target shard, the slot move counts as making progress only if the backlog of writes is shrinking.
         _state.Progress.Reached((int)Following, -_feed.Backlog, Now);
         if (Now < _history.HandOverFrom)
         {
@@ -249,7 +246,7 @@ internal sealed class TransferAttempt
         }
         else if (Now - _catchUpSince >= CatchUpMs)
         {
-            // Writers are faster than the target, so hold their requests during every other interval.
+            // Clients write faster than the slot move's target can catch up. Throttle them by pausing their requests during every second interval.
             _host.HoldRequests(!_host.Cluster.IsHolding);
             _pacer.TickAfter(ThrottleMs);
         }

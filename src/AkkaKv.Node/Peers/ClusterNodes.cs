@@ -35,7 +35,7 @@ internal sealed class ClusterNodes
 
         _nodes[node] = (uid, [.. roles]);
 
-        // The previous process at this address may have been in another shard.
+        // Forget the shard recorded for this address, because the previous process at the address may have belonged to a different shard.
         _shards.Remove(node);
         return true;
     }

@@ -13,10 +13,10 @@ internal interface IReplicaConnection
     /// <summary>Whether the replica connects by a Unix socket, as <c>redis-cli --rdb</c> may, and so has no address.</summary>
     bool IsUnix { get; }
 
-    /// <summary>Whether the replica connects by TLS. A Redis then announces its own TLS port.</summary>
+    /// <summary>Whether the replica is connected over TLS. If so, the listening port that a Redis replica announces is its TLS port.</summary>
     bool IsTls { get; }
 
-    /// <summary>The replica's address in the log.</summary>
+    /// <summary>The replica's address as it appears in log messages.</summary>
     string PeerName => IsUnix ? UnixName : RemoteEndPoint.ToString();
 
     /// <summary>What Redis shows as the address of a replica that comes by a Unix socket.</summary>
@@ -28,7 +28,7 @@ internal interface IReplicaConnection
     /// <summary>Raised on the sending thread whenever all queued bytes have been sent.</summary>
     event Action? Drained;
 
-    /// <summary>From now on counts the connection's buffer memory in <paramref name="other"/>, and no longer as client memory.</summary>
+    /// <summary>Accounts the connection's buffer memory to <paramref name="other"/> from now on, so that it no longer counts as client memory.</summary>
     void CountMemoryIn(TrafficCounters other);
 
     /// <summary>Queues everything in <paramref name="output"/> for the replica, and empties that buffer.</summary>

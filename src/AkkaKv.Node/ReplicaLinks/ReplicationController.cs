@@ -174,7 +174,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <summary>The database that the replication stream has selected.</summary>
     private int StreamDatabase => IsReplica ? _master.Session.Database : Math.Max(_context.Engine.Propagation.SelectedDatabase, 0);
 
-    /// <summary>Gives the node its configured role, once the engine exists. The link to a master begins with <see cref="Release"/>.</summary>
+    /// <summary>Gives the node its configured replication role, once the command engine exists. A replica does not connect to its master until <see cref="Release"/> is called.</summary>
     public void Start()
     {
         Quorum.Start();
@@ -229,7 +229,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <inheritdoc cref="AttachedReplicas.WakeObservers"/>
     public void WakeObservers() => _replicas.WakeObservers();
 
-    /// <summary>After each keyspace message, records the offset that the append-only file has reached (null: no file) and its durability level.</summary>
+    /// <summary>Records the replication offset that the append-only file has reached (null without such a file), and how durably it is stored. Called after each keyspace message.</summary>
     public void SetKept((long? Offset, DurabilityLevel By) kept)
     {
         if (!Quorum.IsOn)
@@ -241,7 +241,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         _master.SetKept(kept.Offset);
     }
 
-    /// <summary>After each keyspace message, records the fsynced offset; null without an append-only file.</summary>
+    /// <summary>Records the replication offset up to which the append-only file is fsynced; null without such a file. Called after each keyspace message.</summary>
     public void SetFsynced(long? offset) => _master.SetFsynced(offset);
 
     /// <summary>Runs replication's periodic work; call several times a second.</summary>
@@ -251,7 +251,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         _replicas.ObserverSyncs.Cron();
         Quorum.Cron();
 
-        // During a failover the offset must not move, or the target could not catch up. A PING would move it.
+        // Send no replication PING during a failover. It would advance the offset, and the replica being promoted could not catch up.
         if (!_failover.IsUnderWay && _right.IsGranted)
         {
             _stream.Cron();
@@ -348,9 +348,6 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
 
     void IQuorumHost.LeadershipEnded() => _listener.LeadershipEnded();
 
-    /// <summary>
-    /// The database that the replication stream has selected after a snapshot. A master sends a new SELECT there; a replica forwards its master's stream, which
-    /// has none.
-    /// </summary>
+    /// <summary>The database that is selected at the start of the replication stream that follows a snapshot. A master sends a new SELECT at that point, so 0 will do. A replica only forwards its master's stream, so the database currently selected in that stream applies.</summary>
     private int DatabaseAfterSnapshot() => IsReplica ? _master.Session.Database : 0;
 }

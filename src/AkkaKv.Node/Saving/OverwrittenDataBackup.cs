@@ -32,7 +32,7 @@ internal static class OverwrittenDataBackup
 
         try
         {
-            // A node that had no RDB file must not load the backup's snapshot at its next start.
+            // If the node had no RDB file before, delete the one just saved for the safety copy, so that the node does not load it at its next start.
             if (!hadSnapshot)
             {
                 disk.Delete(path);

@@ -2,7 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>A starting node's facts about its shard, apart from the list of members, which may be out of date.</summary>
+/// <summary>What a starting data node knows about its own shard. The member list is left out, because it may be out of date.</summary>
 /// <param name="ClusterId">The cluster id that the node reports.</param>
 /// <param name="Name">The shard's name.</param>
 /// <param name="Master">The master that the node is to follow, as <c>host:port</c>; null: none.</param>
@@ -17,13 +17,13 @@ internal static class ShardCompletenessCheck
     /// </summary>
     /// <param name="self">This node's name among the members.</param>
     /// <param name="memberCount">How many members the shard has, this node included.</param>
-    /// <param name="answers">The other members' INFO replies; empty for one that did not answer.</param>
+    /// <param name="answers">The INFO replies of the shard's other members; an empty string for a member that did not answer.</param>
     public static bool IsComplete(string self, int memberCount, IEnumerable<string> answers)
     {
         var whole = 0;
         foreach (var lines in answers.Select(answer => answer.Split("\r\n")))
         {
-            // Check the answering node's member list, because its address may belong to another shard by now.
+            // Ignore a reply whose member list does not include this node, because the node at that address may belong to another shard by now.
             var standing = Array.Find(lines, line => line.StartsWith("quorum_standing:", StringComparison.Ordinal))?.Split(',') ?? [];
             if (Array.Find(standing, field => field.StartsWith("members=", StringComparison.Ordinal)) is not { } members
                 || !members["members=".Length..].Split(' ').Contains(self))
@@ -45,9 +45,7 @@ internal static class ShardCompletenessCheck
         return whole > memberCount / 2;
     }
 
-    /// <summary>
-    /// Whether an INFO reply comes from the shard's master, and that master serves. The shard may have replaced this node and all members that this node knew.
-    /// </summary>
+    /// <summary>Whether an INFO reply comes from a serving master of the given shard. The member list is not checked, because the shard may have replaced this node and every member that this node knew.</summary>
     public static bool IsServedBy(OwnShardIdentity shard, string answer)
     {
         var lines = answer.Split("\r\n");

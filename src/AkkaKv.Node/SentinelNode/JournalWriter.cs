@@ -2,7 +2,7 @@ namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>Decides when the <see cref="SentinelStateJournal"/> is written: one write at a time, and again a second after a failure.</summary>
 /// <param name="journal">The sentinel's state journal to write.</param>
-/// <param name="turns">The sentinel actor's scheduler.</param>
+/// <param name="turns">Schedules work to run inside the sentinel actor.</param>
 /// <param name="failed">Called with the reason when a write of the sentinel's state fails.</param>
 internal sealed class JournalWriter(SentinelStateJournal journal, IActorWorkScheduler turns, Action<string> failed)
 {

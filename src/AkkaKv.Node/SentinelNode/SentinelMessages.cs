@@ -4,16 +4,16 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>A monitor's request to save its state; answered with <see cref="StatePersisted"/> once it is durable.</summary>
+/// <summary>Sent by the monitor of a master to have the sentinel save the monitor's state. Answered with <see cref="StatePersisted"/> once the state is on disk.</summary>
 internal sealed record PersistState(MasterState State, long Ticket);
 
-/// <summary>Reports that the monitor state with the given ticket, and all earlier states, are durable.</summary>
+/// <summary>Tells a sentinel's master monitor that the state it submitted with the given ticket number, and all earlier states, are safely on disk.</summary>
 internal sealed record StatePersisted(long Ticket);
 
-/// <summary>Reports that saving a monitor's state failed and will be retried. Clients waiting for their own change get an error.</summary>
+/// <summary>Tells a master's monitor that the sentinel failed to save the monitor's state and will retry. Clients that are waiting for a change to be saved get an error.</summary>
 internal sealed record StateNotPersisted(string Problem);
 
-/// <summary>A client's command for a monitor; answered with <see cref="CommandAnswered"/>.</summary>
+/// <summary>A client's SENTINEL command, passed to the monitor of the master that it concerns. Answered with <see cref="CommandAnswered"/>.</summary>
 internal sealed record ExecuteCommand(long Ticket, SentinelArguments Request, int RespVersion);
 
 /// <summary>A monitor's reply, encoded for the client.</summary>
@@ -39,7 +39,7 @@ internal sealed record ClientDisconnected(SentinelClientConnection Connection);
 /// <summary>A reply arrived on the link of a monitor.</summary>
 internal sealed record MonitorLinkReply(int Link, SentCommandPurpose Tag, RespValue Value);
 
-/// <summary>A monitor's link was closed by the peer or the network.</summary>
+/// <summary>Tells the monitor of a master that one of its connections was closed by the peer or the network.</summary>
 internal sealed record MonitorLinkClosed(int Link);
 
 /// <summary>Notifies a monitor that its attempt to connect to a node has ended.</summary>

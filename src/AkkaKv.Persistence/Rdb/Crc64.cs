@@ -16,7 +16,7 @@ public static class Crc64
     /// <summary>Slicing by eight: table k holds the effect of a byte that is followed by k zero bytes, so eight bytes take one step.</summary>
     private static readonly ulong[] Tables = BuildTables();
 
-    /// <summary>Continues <paramref name="crc"/> (0 at the beginning) over <paramref name="data"/>.</summary>
+    /// <summary>Extends the checksum <paramref name="crc"/> with <paramref name="data"/> and returns the result. Pass 0 to start a new checksum.</summary>
     public static ulong Append(ulong crc, ReadOnlySpan<byte> data)
     {
         if (Crc64Folding.IsSupported && data.Length >= Crc64Folding.LengthMin)
@@ -27,15 +27,12 @@ public static class Crc64
         return AppendByTable(crc, data);
     }
 
-    /// <summary>
-    /// The checksum of <paramref name="length"/> bytes after their first bytes were replaced by the same number of others. The checksum is linear, so the rest
-    /// need not be read again.
-    /// </summary>
+    /// <summary>Updates the CRC of a block of <paramref name="length"/> bytes after its first bytes were overwritten. A CRC is linear, so the unchanged bytes need not be read again.</summary>
     public static ulong ReplaceBeginning(ulong crc, long length, ReadOnlySpan<byte> before, ReadOnlySpan<byte> after)
     {
         var difference = Append(0, before) ^ Append(0, after);
 
-        // Each following byte multiplies the checksum's difference by x to the power of 8.
+        // Each byte after the replaced ones multiplies the difference between the old and new CRC by x to the power of 8. Apply all those factors by repeated squaring.
         var factor = 1UL << (63 - 8);
         for (var following = length - before.Length; following > 0; following >>= 1, factor = Multiply(factor, factor))
         {

@@ -12,7 +12,7 @@ internal static class BlockingRequests
     public static bool Blocks(RoutedClient client, Request request) =>
         request.Command.MayBlock && (request.Command.Name[0] != 'x' || BlockingTimeout.HasBlock(client.Loop.Requests.Parse(request)));
 
-    /// <summary>Whether the request means the same if it is sent again. An unresolved <c>$</c> in XREAD would mean a later entry.</summary>
+    /// <summary>Whether a blocking request can be sent again with the same meaning. False for an XREAD whose <c>$</c> has not been replaced by a stream id, because <c>$</c> could by then refer to a later entry.</summary>
     public static bool CanRepeat(RoutedClient client, Request request) =>
         request.Command.Name != "xread" || request.Details?.Resolved is not null || FindLastEntryIds(client.Loop.Requests.Parse(request)).Count == 0;
 
@@ -66,7 +66,7 @@ internal static class BlockingRequests
         }
     }
 
-    /// <summary>Asks for each stream's last id just before the XREAD.</summary>
+    /// <summary>Before an XREAD is sent, asks the master for the last id of each stream that is read from <c>$</c>, so that a retry can use the same ids.</summary>
     private static void Resolve(OptionalRequestState details, in Arguments arguments, DedicatedConnection connection)
     {
         var places = FindLastEntryIds(arguments);

@@ -22,7 +22,7 @@ internal sealed class ClientStateSync(RoutedClient client)
     /// <summary>The state-changing request whose reply is held until the other shards have the change.</summary>
     public Request? Pending { get; private set; }
 
-    /// <summary>Whether new push messages must follow the pending reply. Messages of ended subscriptions must precede it.</summary>
+    /// <summary>Whether new push messages are delayed until the client has the reply to its pending state change. Not set when unsubscribing, because the last messages of an ended subscription must precede the reply.</summary>
     public bool HoldsMessages { get; private set; }
 
     /// <summary>Handles the reply to a request that may have changed the client's connection state, or to the EXEC of such requests.</summary>
@@ -35,7 +35,7 @@ internal sealed class ClientStateSync(RoutedClient client)
         {
             var command = RoutedCommand.Of(arguments.View);
 
-            // HELLO may log in and then fail.
+            // A HELLO with AUTH may change the user even if it then returns an error.
             mayLogIn |= command.Name == "reset" || (command.Action == RouterAction.Login && (isAccepted || arguments.View.Count > 4));
             if (!isAccepted && !origin.IsTrusted && command.Name == "hello" && arguments.View.Count > 5 && request.Reply.Span.StartsWith("-ERR "u8))
             {
@@ -52,7 +52,7 @@ internal sealed class ClientStateSync(RoutedClient client)
         client.State.LoginCount += mayLogIn ? 1 : 0;
         _affectsMessages |= client.State.Listens;
 
-        // The client's user as reported by another master is now out of date, and this master does not report the new user.
+        // The client may have logged in as another user, and this master cannot be asked which one. Forget the user name that another master reported earlier.
         if (mayLogIn && !origin.IsTrusted)
         {
             client.State.ForgetUser();
@@ -68,7 +68,7 @@ internal sealed class ClientStateSync(RoutedClient client)
         }
     }
 
-    /// <summary>Releases the held reply to a client state change, if it need not wait for other shards any more.</summary>
+    /// <summary>Releases the delayed reply to a command that changed the client's connection state, once the reply no longer has to wait for other shards.</summary>
     public void Advance()
     {
         if (Pending is not { } request)
@@ -134,7 +134,7 @@ internal sealed class ClientStateSync(RoutedClient client)
                 continue;
             }
 
-            // A master that is down would keep the client's old connection state for as long as it does not answer.
+            // Close the client's connection to a node that is down or no longer the master, instead of replaying the state change there. A node that does not answer would keep the client's old connection state.
             if (!lane.Shard.IsUp || own.RetiredUntilMs is not null)
             {
                 own.Close();

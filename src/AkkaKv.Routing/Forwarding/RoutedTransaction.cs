@@ -11,7 +11,7 @@ internal sealed class TransactionWatch(DedicatedConnection connection, int slot)
 
     public int Slot => slot;
 
-    /// <summary>Whether the WATCH was lost, so that EXEC answers as if a watched key had changed.</summary>
+    /// <summary>Whether the master no longer watches the client's keys, so that EXEC must reply as if a watched key had changed.</summary>
     public bool IsLost { get; set; }
 }
 
@@ -31,7 +31,7 @@ internal sealed class RoutedTransaction(TransactionWatch? watch)
     /// <summary>The hash slot of the transaction's keys so far.</summary>
     public int Slot { get; set; } = watch?.Slot ?? Request.NoSlot;
 
-    /// <summary>The hash slot of a key that is still to be queued in the transaction.</summary>
+    /// <summary>The hash slot of the first key among the transaction's commands that had already arrived at MULTI. It selects the shard until a key has been queued.</summary>
     public int ExpectedSlot { get; set; } = Request.NoSlot;
 
     /// <summary>The connection to a master on which the transaction was last queued.</summary>

@@ -16,7 +16,7 @@ internal sealed class DefinitionChangeQueue
     private readonly LinkedList<QueuedDefinitionChange> _places = [];
     private long _movedAtMs = long.MinValue;
 
-    /// <summary>When the queue of index definition changes last advanced.</summary>
+    /// <summary>The time in milliseconds at which the first request last left the queue of index definition changes.</summary>
     public long MovedAtMs => Volatile.Read(ref _movedAtMs);
 
     public LinkedListNode<QueuedDefinitionChange> Join(QueuedDefinitionChange place)
@@ -36,7 +36,7 @@ internal sealed class DefinitionChangeQueue
         }
     }
 
-    /// <summary>Removes a request from the queue. Returns the client that has become the first in the queue; null if the first has not changed.</summary>
+    /// <summary>Removes a request from the queue of index definition changes. If it was at the head, returns the client that is next in line; otherwise null.</summary>
     public RoutedClient? Leave(LinkedListNode<QueuedDefinitionChange> node, long nowMs)
     {
         lock (_gate)

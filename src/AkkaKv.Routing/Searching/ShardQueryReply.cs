@@ -8,9 +8,9 @@ namespace AkkaKv.Routing.Searching;
 
 /// <summary>A master's reply to a stage of a query; see <see cref="ShardQueryProtocol"/>.</summary>
 /// <param name="Fingerprint">Identifies the index definition; empty if the master does not have the index.</param>
-/// <param name="NextStage">The name of the distributed query's next stage, which takes <paramref name="Payload"/> as its input.</param>
+/// <param name="NextStage">The name of the next stage of the distributed search query; <paramref name="Payload"/> is that stage's input.</param>
 /// <param name="Slots">The slots that were searched.</param>
-/// <param name="Payload">The query stage's result or an error, in RESP. It is valid until the shard's request is released.</param>
+/// <param name="Payload">The result of this stage of the search query, or an error, in RESP. The memory is valid until the router releases its request to the shard.</param>
 internal sealed record ShardQueryReply(string Fingerprint, string NextStage, List<SlotRange> Slots, ReadOnlyMemory<byte> Payload)
 {
     public bool IsError => RouterErrors.IsError(Payload.Span);
@@ -51,7 +51,7 @@ internal sealed record ShardQueryReply(string Fingerprint, string NextStage, Lis
         return ranges;
     }
 
-    /// <summary>Whether each slot was searched by exactly one master.</summary>
+    /// <summary>Whether the shards' replies to a search query together cover every hash slot exactly once.</summary>
     public static bool CoverEachSlotOnce(List<ShardQueryReply> replies)
     {
         var next = 0;

@@ -15,7 +15,7 @@ internal struct ValueReader(byte[] array, int start, int length)
 
     public readonly bool IsAtEnd => _position == _end;
 
-    /// <summary>The error for encoded values that are not as this version writes them.</summary>
+    /// <summary>The error for a shard's partial aggregation result that is not in the encoding that this release writes.</summary>
     public static SearchException Damaged() => new("A shard's part of the aggregation is damaged");
 
     public Value Read()
@@ -39,7 +39,7 @@ internal struct ValueReader(byte[] array, int start, int length)
         }
     }
 
-    /// <summary>Reads an item of a list. Lists do not nest, so nothing that walks them is recursive.</summary>
+    /// <summary>Reads one item of an encoded list value, and rejects an item that is itself a list. Code that processes lists therefore needs no recursion.</summary>
     public Value ReadItem() => Read() is { Kind: not ValueKind.List } item ? item : throw Damaged();
 
     public void Read(Span<Value> values)

@@ -5,7 +5,7 @@ using AkkaKv.Search.Text;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>The checked values of the key that is being indexed, field by field in the order of the schema. The buffers are reused for the next key.</summary>
+/// <summary>The validated field values of the document that is being indexed, in the order of the index schema. The buffers are reused for the next document.</summary>
 internal sealed unsafe class DocumentValues(IndexDefinition definition)
 {
     private const int MissingLength = -1;
@@ -26,7 +26,7 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
 
     public ReadOnlySpan<byte> Data => new(_data.Start, _data.Length);
 
-    /// <summary>The texts from which terms are made; <see cref="TakeText"/> reads them.</summary>
+    /// <summary>The document's text values from which index terms are extracted. Read them with <see cref="TakeText"/>.</summary>
     public ReadOnlySpan<byte> Texts => new(_texts.Start, _texts.Length);
 
     /// <summary>
@@ -91,7 +91,7 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
     /// <summary>Reserves the buffer that receives a field's vector.</summary>
     public Span<byte> AddVector(VectorField field)
     {
-        // Vector offsets are stored plus 1, so that 0 means no vector.
+        // Store the vector's buffer offset plus 1, so that 0 can mean that the field has no vector.
         _vectorStarts[field.Number] = _vectors.Length + 1;
         return new Span<byte>(_vectors.Take(field.VectorBytes), field.VectorBytes);
     }

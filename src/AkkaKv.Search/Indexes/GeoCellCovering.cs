@@ -8,7 +8,7 @@ internal static class GeoCellCovering
     // A safety margin in degrees, far below the smallest cell's size and far above rounding errors.
     private const double Margin = 1e-9;
 
-    // The target number of cells across a bounding box. Covering the box takes at most two more in each direction.
+    // The desired number of geohash cells across a search circle's bounding box. Covering the box may take up to two more cells in each dimension.
     private const int CellsAcross = 4;
 
     /// <summary>A point on the northern or eastern border of the map lies in the last cell.</summary>
@@ -24,7 +24,7 @@ internal static class GeoCellCovering
         double angle = Math.Min(radiusMeters / GeoMath.EarthRadius, Math.PI);
         double halfHeight = GeoMath.ToDegrees(angle) + Margin;
 
-        // Near a pole the circle has all longitudes.
+        // A search circle that contains a pole covers all longitudes.
         double sine = Math.Abs(center.Latitude) + halfHeight < 90 ? Math.Sin(angle) / Math.Cos(GeoMath.ToRadians(center.Latitude)) : 1;
         double halfWidth = sine < 1 ? GeoMath.ToDegrees(Math.Asin(sine)) + Margin : GeoCell.LongitudeMax;
         double share = Math.Max(halfWidth / GeoCell.LongitudeMax, halfHeight / GeoCell.LatitudeMax);

@@ -2,9 +2,7 @@ namespace AkkaKv.Search.Vectors;
 
 /// <summary>Keeps the nearest of the hits that it is offered: a binary heap with the farthest on top.</summary>
 /// <param name="countMax">The maximum number of nearest hits to keep.</param>
-/// <param name="expected">
-/// The most hits to expect unless documents are added. The heap is preallocated, because growing a large one would be a long step.
-/// </param>
+/// <param name="expected">The maximum number of hits expected, unless documents are added during the search. The heap is preallocated to this size, because growing a large array would delay other requests.</param>
 /// <param name="tieOrder">Orders documents at equal distance; see <see cref="KnnSearchOptions.TieOrder"/>.</param>
 internal sealed class NearestHits(int countMax, int expected, Comparison<int> tieOrder)
 {
@@ -14,7 +12,7 @@ internal sealed class NearestHits(int countMax, int expected, Comparison<int> ti
 
     public bool IsFull => Count == countMax;
 
-    /// <summary>The distance beyond which a hit is not kept.</summary>
+    /// <summary>The largest distance that a new search hit may have and still be kept: that of the farthest kept hit, or infinity while there is room for more.</summary>
     public double DistanceMax => IsFull ? _hits[0].Distance : double.PositiveInfinity;
 
     /// <summary>The hit at a position. Hits are unordered until <see cref="SortOne"/> has processed all, and then nearest first.</summary>
@@ -46,7 +44,7 @@ internal sealed class NearestHits(int countMax, int expected, Comparison<int> ti
         _hits[position] = hit;
     }
 
-    /// <summary>One round of heapsort: moves the farthest hit after the others, and counts it no more.</summary>
+    /// <summary>Performs one round of heapsort: removes the farthest hit from the heap and stores it right after the remaining ones.</summary>
     public void SortOne()
     {
         var farthest = _hits[0];

@@ -3,13 +3,10 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Search.Vectors;
 
-/// <summary>
-/// A vector to search an index with. The index may change between the steps of a search. No search returns a document twice, and an exact one misses no
-/// document that stays as it is. A filter and a receiver of hits must not change the index; the receiver ends the search by returning false.
-/// </summary>
+/// <summary>A query vector and the searches of a vector index for it. The index may change whenever a search yields. No search returns a document twice, and an exact search finds every matching document that does not change meanwhile. The filter and result callbacks must not change the index; the result callback can end the search by returning false.</summary>
 internal sealed unsafe class VectorQuery
 {
-    // The query vector, laid out as a graph node.
+    // The query vector, in the memory layout of a node of the HNSW graph.
     private readonly byte[] _node;
 
     /// <param name="index">The vector index to search.</param>
@@ -41,22 +38,19 @@ internal sealed unsafe class VectorQuery
         }
     }
 
-    /// <summary>The k nearest documents that pass the filter, the nearest first. Fewer only if fewer pass; approximate if the graph is used.</summary>
+    /// <summary>Finds the k nearest documents that pass the filter, nearest first. It finds fewer only if fewer pass the filter. The result is approximate if the HNSW graph is used.</summary>
     public IEnumerable<WorkStep> Nearest(KnnSearchOptions request, Func<int, bool>? filter, Func<VectorHit, bool> accept) =>
         new NearestSearch(this, request, filter, candidates: null).Run(accept);
 
-    /// <summary>Exactly the k nearest of some documents, the nearest first. See <see cref="VectorIndex.PrefersCandidates"/>.</summary>
+    /// <summary>Finds the exact k nearest documents among the given candidates, nearest first. See <see cref="VectorIndex.PrefersCandidates"/>.</summary>
     public IEnumerable<WorkStep> NearestAmong(KnnSearchOptions request, IReadOnlyList<int> candidates, Func<VectorHit, bool> accept) =>
         new NearestSearch(this, request, filter: null, candidates).Run(accept);
 
-    /// <summary>The documents within a distance that pass the filter, in no order; approximate if the graph is used. A null epsilon is the field's.</summary>
+    /// <summary>Finds the documents within a radius of the query vector that pass the filter, in no particular order. The result is approximate if the HNSW graph is used. If epsilon is null, the vector field's own EPSILON applies.</summary>
     public IEnumerable<WorkStep> Within(double radius, double? epsilon, Func<int, bool>? filter, Func<VectorHit, bool> accept) =>
         new RangeSearch(this, radius, filter, accept).Run(epsilon ?? Index.Field.Epsilon);
 
-    /// <summary>
-    /// Visits the documents in the groups of identical vectors (<see cref="VectorIndex.Copies"/>) that are within a maximum distance of the query. That maximum
-    /// may shrink during the enumeration.
-    /// </summary>
+    /// <summary>Enumerates the documents that share an identical vector (<see cref="VectorIndex.Copies"/>), for each such vector within a maximum distance of the query. The maximum may shrink during the enumeration.</summary>
     public IEnumerable<int> CopiesWithin(Func<double> distanceMax)
     {
         var copies = Index.Copies;

@@ -1,6 +1,6 @@
 namespace AkkaKv.Search.Vectors;
 
-/// <summary>Counts the work of a vector search and signals the end of each step.</summary>
+/// <summary>Counts the work that a vector search has done, and signals when the search should yield to other work.</summary>
 internal struct VectorSearchStepBudget(VectorIndex index)
 {
     private const int UnitsPerStep = 16_384;
@@ -15,7 +15,7 @@ internal struct VectorSearchStepBudget(VectorIndex index)
 
     public void CountComparison() => _spent += _unitsPerComparison;
 
-    /// <summary>Counts one loop iteration. Returns true if the step's budget is spent, and then starts a new budget.</summary>
+    /// <summary>Counts one loop iteration of the vector search. Returns true if the search has used up its work budget and should yield; the budget is then reset.</summary>
     public bool IsSpent()
     {
         if (++_spent < UnitsPerStep)

@@ -14,7 +14,7 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
     {
         _answers.Clear();
         _votesForOthers.Clear();
-        // The candidacy notice is sent before this sentinel's own vote, which waits for the disk: meanwhile another sentinel could become a candidate too.
+        // Announce the candidacy before this sentinel votes for itself. The vote must first be written to disk, and another sentinel could become a candidate in that time.
         monitor.Outbox.Add(new BroadcastToSentinels(new CandidacyNotice(monitor.Settings.Name, monitor.Identity.Id)));
         var epoch = votes.OpenEpoch();
         Ask(epoch);
@@ -58,7 +58,7 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
         var won = (monitor.Voters.Includes(monitor.Identity.Id) ? 1 : 0) + CountAnswers(granted: true);
         if (monitor.LeaderEpoch != failover.Epoch || monitor.Leader != monitor.Identity.Id)
         {
-            // By now this sentinel has voted for a candidate of a newer epoch.
+            // Abandon the election, because this sentinel has since voted for a candidate in a newer epoch.
             failover.Abort("-failover-abort-not-elected");
         }
         else if (won >= monitor.NeededVotes || IsOverriddenByUser())
@@ -94,13 +94,10 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
         }));
     }
 
-    /// <summary>
-    /// In a shard with quorum writes, a replica's link stays down until its master has verified that it holds every acknowledged write. Until then, the link's
-    /// state does not show whether that master holds a write lease.
-    /// </summary>
+    /// <summary>Whether the configured master of a shard with a quorum now reports being a replica. Its replication link stays down until its new master has verified that it has every acknowledged write, so a down link does not show whether that new master holds a write lease.</summary>
     private bool IsMasterWaitingForAnother => QuorumReplicaSelection.IsNeeded(monitor) && monitor.Master.ReportedRole == InstanceRole.Replica;
 
-    /// <summary>Whether a majority is out of reach even with all outstanding votes.</summary>
+    /// <summary>Whether this candidate has lost the election: it cannot get enough votes even if every sentinel that has not answered yet votes for it.</summary>
     private bool IsLost(int won)
     {
         var total = monitor.Voters.Count;
@@ -114,17 +111,11 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
     /// </summary>
     private int CountAnswers(bool granted) => _answers.Count(answer => answer.Value == granted && monitor.Voters.Includes(answer.Key));
 
-    /// <summary>
-    /// Whether another candidate was elected in this epoch. With discovered voters, a leader is invisible until it has promoted a replica, and another election
-    /// meanwhile would create a second leader.
-    /// </summary>
+    /// <summary>Whether the vote replies show that another candidate has won this epoch. This matters when voters are discovered as in Redis Sentinel: a winner is then not announced until it has promoted a replica, and a new election before that would create a second leader.</summary>
     private bool HasAnotherWon() => monitor.Voters.AreDiscovered
         && _votesForOthers.Values.CountBy(leader => leader).Any(votes => votes.Value >= monitor.NeededVotes);
 
-    /// <summary>
-    /// SENTINEL FAILOVER needs no agreement in Redis. Here it asks for votes like any failover, and proceeds without a majority only if a majority is
-    /// unreachable. That is then the user's decision and responsibility.
-    /// </summary>
+    /// <summary>Whether a manual SENTINEL FAILOVER proceeds without a majority of votes. Redis never asks for votes in this case. AkkaKv does, and goes ahead without a majority only if none is reachable, at the user's own risk.</summary>
     private bool IsOverriddenByUser() =>
         failover is { IsManual: true, IsCoordinated: false, IsAskedByMaster: false } && monitor.LiveVotingPeers + 1 < monitor.NeededVotes;
 }

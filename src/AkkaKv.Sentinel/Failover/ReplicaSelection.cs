@@ -23,7 +23,7 @@ internal static class ReplicaSelection
         return eligible;
     }
 
-    /// <summary>Whether the replica's state was requested at or after the given time, so that its offset is fresh enough to compare.</summary>
+    /// <summary>Whether the sentinel asked for the replica's state at or after the given time, so that the reported replication offset is recent enough to compare with other replicas.</summary>
     public static bool IsFresh(WatchedReplica replica, long since) => replica.RefreshAskedAt >= since;
 
     /// <summary>Whether this replica could be promoted now.</summary>
@@ -48,8 +48,7 @@ internal static class ReplicaSelection
             return false;
         }
 
-        // A master that no known sentinel promoted has a diverged history. The exception is one that the configured master follows: then all nodes restarted
-        // with their roles from before the last failover.
+        // A node that claims to be a master although no known sentinel promoted it has a diverged history, and is not eligible. The exception is when the configured master replicates from it, which means that all nodes restarted with their roles from before the last failover.
         if (replica.ReportedRole == InstanceRole.Master && replica.CameBack)
         {
             return master.ReportedRole == InstanceRole.Replica && master.FollowedAddress == replica.Address;
@@ -61,14 +60,13 @@ internal static class ReplicaSelection
             return false;
         }
 
-        // If the master is itself a replica, the link may have been down for an unknown time, so skip the link checks.
+        // If the configured master now reports being a replica, the candidate's replication link may have been down for any length of time, so skip the checks of that link.
         if (master.ReportedRole == InstanceRole.Replica)
         {
             return true;
         }
 
-        // The replica has none of the master's data. If promoted, it would serve an empty keyspace and make the old master discard its files, so the master
-        // gets time to return. With a quorum, the members' reports decide instead.
+        // Exclude a replica that has never synchronised. If promoted, it would serve an empty keyspace and make the old master discard its files, so the master gets until failover-timeout to return. In a shard with a quorum, the members' reports decide instead.
         if (replica is { ReportedRole: InstanceRole.Replica, Offset: 0, HasSynchronized: false } && !QuorumReplicaSelection.IsNeeded(monitor)
             && !(master.IsDown && now - master.DownSince >= monitor.Settings.FailoverTimeoutMs))
         {

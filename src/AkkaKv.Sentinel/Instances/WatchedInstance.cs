@@ -2,7 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>What the master and a replica have in common: a link, a run id, a reported role, and being down or not.</summary>
+/// <summary>The state that a sentinel keeps for any monitored instance, master or replica: its connection, run id, reported role, and whether it is down.</summary>
 internal abstract class WatchedInstance
 {
     protected WatchedInstance(MonitorState monitor, InstanceLink link, InstanceRole expectedRole)
@@ -42,10 +42,7 @@ internal abstract class WatchedInstance
     /// <summary>Whether the instance has recently pushed its status.</summary>
     public bool PushesStatus => StatusAt is { } at && Monitor.Now - at <= 3 * Monitor.Timings.StatusPeriodMs;
 
-    /// <summary>
-    /// The earliest time at which the instance's latest known state can have been requested. It decides whether the instance's offset is fresh enough to
-    /// compare.
-    /// </summary>
+    /// <summary>A lower bound for the time at which the sentinel requested the instance's latest known state. It shows whether the instance's replication offset is recent enough to compare in a failover.</summary>
     public long? RefreshAskedAt { get; set; }
 
     /// <summary>The instance's quorum member state; null if the shard has no quorum.</summary>
@@ -61,9 +58,7 @@ internal abstract class WatchedInstance
 
     public long DownSince { get; private set; }
 
-    /// <summary>
-    /// The instance was down or has restarted since it last had its configured role, so its reported role does not come from a running failover.
-    /// </summary>
+    /// <summary>Whether the instance has been down or has restarted since it last reported its configured role. If so, a different role that it reports now is not the result of a failover in progress.</summary>
     public bool CameBack { get; set; }
 
     public bool ScriptKillSent => ScriptKillSentAt is not null;
@@ -74,7 +69,7 @@ internal abstract class WatchedInstance
     /// <summary>The description of the instance in Redis Sentinel's events.</summary>
     public abstract string Details { get; }
 
-    /// <summary>Whether both entries are the same process, possibly under different names.</summary>
+    /// <summary>Whether two monitored instances are the same process, judging by their run ids. Their addresses may differ.</summary>
     public bool IsSameProcess(WatchedInstance other) => RunId.Length > 0 && RunId == other.RunId;
 
     public void ReportRole(InstanceRole role)
@@ -124,7 +119,7 @@ internal abstract class WatchedInstance
         Link.Send(SentCommandPurpose.Discard, "SCRIPT", "KILL");
     }
 
-    /// <summary>Copies what the sentinel knows about a node from the entry that the node had before its role changed.</summary>
+    /// <summary>When a node changes between master and replica, copies what the sentinel knows about it from the object that tracked it in its former role.</summary>
     protected void Inherit(WatchedInstance former)
     {
         RunId = former.RunId;

@@ -8,7 +8,7 @@ public abstract record SentinelInput;
 /// <summary>A timer input: <see cref="MasterMonitor.NextDeadline"/> was reached.</summary>
 public sealed record MonitorTimerElapsed : SentinelInput
 {
-    /// <summary>The shared instance of the timer input.</summary>
+    /// <summary>The single instance of the timer message, which carries no data.</summary>
     public static MonitorTimerElapsed Instance { get; } = new();
 }
 
@@ -19,7 +19,7 @@ public sealed record LinkOpened(int Link) : SentinelInput
     public string LocalHost { get; init; } = "";
 }
 
-/// <summary>An instance's host name was resolved to this address, and the instance was reached there.</summary>
+/// <summary>The sentinel has resolved a monitored instance's host name, and has reached the instance at the resulting address.</summary>
 public sealed record HostNameResolved(string Name, string Address) : SentinelInput;
 
 /// <summary>Why a link was lost or could not be opened.</summary>
@@ -35,7 +35,7 @@ public enum LinkFailure
     Unreachable,
 }
 
-/// <summary>The link ended, or the attempt to open it failed.</summary>
+/// <summary>The sentinel's connection to an instance was closed, or could not be opened.</summary>
 public sealed record LinkLost(int Link, LinkFailure Reason) : SentinelInput;
 
 /// <summary>The reply types that sentinels distinguish.</summary>
@@ -54,7 +54,7 @@ public enum ReplyKind
     Other,
 }
 
-/// <summary>The reply to the oldest unanswered <see cref="SendCommand"/> on a link.</summary>
+/// <summary>An instance has replied to the oldest unanswered <see cref="SendCommand"/> on one of the sentinel's connections.</summary>
 public sealed record ReplyArrived(int Link, SentCommandPurpose Tag, ReplyKind Kind, string Text) : SentinelInput;
 
 /// <summary>A peer's message arrived.</summary>
@@ -86,12 +86,12 @@ public sealed record DataLossAccepted : SentinelInput
 /// <param name="IsElsewhere">The replica itself has reported another shard, and may be alive.</param>
 public sealed record ReplicaRemoved(HostPort Address, bool IsElsewhere = false) : SentinelInput;
 
-/// <summary>The node at the master's address says which shard it belongs to.</summary>
+/// <summary>The node at the monitored master's address has reported which shard it belongs to.</summary>
 /// <param name="Address">The address of the node that reports its shard.</param>
 /// <param name="IsElsewhere">Whether the node belongs to another shard or to none, as after the loss of its disk.</param>
 public sealed record MasterAssignmentReported(HostPort Address, bool IsElsewhere) : SentinelInput;
 
-/// <summary>Cluster gossip knows a sentinel that watches this master too.</summary>
+/// <summary>Cluster membership gossip has revealed another sentinel that monitors the same master.</summary>
 public sealed record PeerFound(string Id, HostPort Address) : SentinelInput;
 
 /// <summary>A data node has pushed its status.</summary>
@@ -102,10 +102,10 @@ public sealed record NodeStatusArrived(NodeStatus Status) : SentinelInput;
 /// </summary>
 /// <param name="Address">Where the node listens for clients.</param>
 /// <param name="RunId">The run id of the busy node's process.</param>
-/// <param name="ForMs">How long the keyspace has been occupied.</param>
+/// <param name="ForMs">How long the node's keyspace thread has been busy, in milliseconds.</param>
 public sealed record NodeBusyReported(HostPort Address, string RunId, long ForMs) : SentinelInput;
 
-/// <summary>A data node or router remembers a later failover than this sentinel does.</summary>
+/// <summary>A data node or router has reported a more recent failover than the last one that this sentinel knows of.</summary>
 /// <param name="Master">The master that the failover chose.</param>
 /// <param name="ConfigEpoch">The epoch of the failover that the node remembers.</param>
 public sealed record NewerConfigurationReported(HostPort Master, long ConfigEpoch) : SentinelInput;
@@ -117,7 +117,7 @@ public sealed record LeaseMessageArrived(LeaseMessage Message) : SentinelInput;
 /// <param name="IsCoordinated">The master hands over its role itself, once the replica has caught up.</param>
 public sealed record FailoverRequested(bool IsCoordinated = false) : SentinelInput;
 
-/// <summary>SENTINEL RESET matched this master.</summary>
+/// <summary>The name of the monitored master matched the pattern of a SENTINEL RESET command.</summary>
 public sealed record ResetRequested : SentinelInput;
 
 /// <summary>An operator has requested the status: send INFO to the instances, unless that has just been done.</summary>
@@ -135,7 +135,5 @@ public sealed record IdentityChanged(SentinelIdentity Identity) : SentinelInput;
 /// <summary>SENTINEL SIMULATE-FAILURE: 1 crash after being elected, 2 crash after the promotion, 3 both.</summary>
 public sealed record SimulateFailureRequested(int Flags) : SentinelInput;
 
-/// <summary>
-/// Monitoring ends, by SENTINEL REMOVE or because the host stops. The links are closed, and a last event is published if a user removed the master.
-/// </summary>
+/// <summary>The sentinel stops monitoring the master, because of SENTINEL REMOVE or a shutdown. Its connections to the instances are closed, and a last event is published if a user removed the master.</summary>
 public sealed record MonitoringEnded(bool IsRemoved) : SentinelInput;

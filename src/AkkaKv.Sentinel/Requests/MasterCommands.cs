@@ -9,7 +9,7 @@ public static class MasterCommands
     /// <param name="monitor">The master's monitor.</param>
     /// <param name="now">The current time in monotonic milliseconds.</param>
     /// <param name="request">SENTINEL and its arguments; the number of arguments was checked.</param>
-    /// <param name="reply">Receives the reply, which must not be sent before the effects are performed.</param>
+    /// <param name="reply">Receives the reply. The caller must not send it before it has performed the effects in <paramref name="outbox"/>.</param>
     /// <param name="outbox">Receives the effects that the caller must perform.</param>
     public static void Execute(MasterMonitor monitor, long now, SentinelArguments request, ReplyWriter reply, SentinelOutbox outbox)
     {
@@ -113,7 +113,7 @@ public static class MasterCommands
         }
         else if (!monitor.MayVote)
         {
-            // This sentinel may have voted in the next epoch before it lost its state. Redis has no equivalent error.
+            // This sentinel has lost its saved state and may already have voted in the next epoch, so it must not start an election yet. Redis has no equivalent error.
             reply.Error("TRYAGAIN This Sentinel started without its state and has not heard from all the others yet");
         }
         else

@@ -29,8 +29,7 @@ internal static class SentinelHelp
         }
     }
 
-    // SENTINEL CONFIG and SENTINEL FAILOVER each have two syntax forms but only one table entry, so the second form's syntax is stored among the entry's
-    // description lines.
+    // Whether a help line shows a command's syntax rather than its description. SENTINEL CONFIG and SENTINEL FAILOVER each have two forms but one table entry, so the second form is stored among the description lines.
     private static bool IsSyntax(string line) =>
         line.StartsWith("CONFIG GET", StringComparison.Ordinal) || line.StartsWith("FAILOVER ", StringComparison.Ordinal);
 }

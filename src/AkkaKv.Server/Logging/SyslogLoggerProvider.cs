@@ -10,7 +10,7 @@ internal sealed partial class SyslogLoggerProvider : ILoggerProvider
     /// <summary>The syslog socket on Linux.</summary>
     private const string Listener = "/dev/log";
 
-    /// <summary>LOG_PID, LOG_NDELAY and LOG_NOWAIT, as Redis has them.</summary>
+    /// <summary>The openlog options LOG_PID, LOG_NDELAY and LOG_NOWAIT, the same as Redis uses.</summary>
     private const int Options = 0x01 | 0x08 | 0x10;
 
     /// <summary>The name for openlog, which keeps the pointer instead of copying the string.</summary>
@@ -51,7 +51,7 @@ internal sealed partial class SyslogLoggerProvider : ILoggerProvider
         _ => 3, // LOG_ERR
     };
 
-    // Passes the escaped text as the format, to avoid variadic arguments, which some platforms pass differently from fixed ones.
+    // Writes a line to syslog. The line is escaped and passed as the format string, because some platforms pass variadic arguments differently from fixed ones.
     private static void Write(int priority, string line) => Send(priority, line.Replace("%", "%%", StringComparison.Ordinal));
 
     [LibraryImport("libc", EntryPoint = "openlog")]

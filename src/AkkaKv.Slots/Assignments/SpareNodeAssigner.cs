@@ -16,7 +16,7 @@ internal sealed class SpareNodeAssigner(
     /// <summary>How long a shard has lacked a node; null: it lacks none.</summary>
     public long? IncompleteForMs(string shardName, long now) => _incompleteSince.TryGetValue(shardName, out var since) ? now - since : null;
 
-    /// <summary>Assigns the next spares, if there is a shard for them.</summary>
+    /// <summary>Assigns waiting spare nodes to at most one shard, if an existing shard needs them or they can form a new one.</summary>
     public void Tick(ClusterView view, long now)
     {
         var incomplete = FindIncomplete(view, now);
@@ -37,11 +37,7 @@ internal sealed class SpareNodeAssigner(
         }
     }
 
-    /// <summary>
-    /// Finds a shard with slots whose members this sentinel does not know, after a restart or a loss of state. Any spare may be one of them, and the shard
-    /// cannot replace a majority that was assigned elsewhere. So the spares are left to a better informed sentinel, or wait until an operator removes the
-    /// shard.
-    /// </summary>
+    /// <summary>Finds a shard that has slots but whose members this sentinel does not know, as after a restart or a loss of state. While there is one, this sentinel gives no spare a new assignment: the spare might be a member, and a shard cannot recover if a majority of its members is assigned elsewhere. A better informed sentinel must assign the spares, or an operator must remove the shard.</summary>
     public string? FindUnknown(ClusterView view, long now) => view.Map?.Shards.FirstOrDefault(name =>
         view.HasOrAwaitsSlots(name) && !effects.IsRemoved(name) && !(effects.IsWatched(name) && roster.KnowsMembers(name, now)));
 
@@ -70,11 +66,7 @@ internal sealed class SpareNodeAssigner(
         return incomplete;
     }
 
-    /// <summary>
-    /// Returns a quorum member that comes back with an empty disk to its shard. This happens at once if the shard lacks a majority: only a serving master can
-    /// change the members, so no other node could help. The master also returns at once: it answers at its old address, so its shard does not appear to lack a
-    /// node.
-    /// </summary>
+    /// <summary>Plans to reassign a quorum member that has restarted with an empty disk to its former shard. There is no delay if the shard lacks a majority, because only a serving master can change the member list, so no other node could help. Nor is there one for the shard's master: it answers at its old address, so its shard never appears to lack a node.</summary>
     private SpareNodePlacement? PlanReturn(List<Shard> incomplete, List<ShardNode> spares, ClusterView view, long now)
     {
         foreach (var spare in spares)
@@ -137,14 +129,12 @@ internal sealed class SpareNodeAssigner(
 
     private Shard? FindShardOfMember(ShardNode spare, ClusterView view) => roster.FindShardOfMember(spare, view, effects);
 
-    /// <summary>Whether a spare may be a member of a quorum whose members this sentinel has not learned since it started.</summary>
+    /// <summary>Whether a spare might belong to some shard's quorum: a node of that shard lists it as a member, and this sentinel has not learned the actual members since it started.</summary>
     private bool MayBeMember(ShardNode spare, ClusterView view) => roster.Nodes.Values.Any(node =>
         node.ConfiguredMembers.Contains(spare.ToString()) && !roster.QuorumMembers.ContainsKey(node.ShardName) && view.HasOrAwaitsSlots(node.ShardName)
             && effects.IsWatched(node.ShardName));
 
-    /// <summary>
-    /// A master that has lost its disk joins no other shard until it is replaced, because its shard's clients and replicas are still sent to its address.
-    /// </summary>
+    /// <summary>Whether a spare is still listed as a shard's master, as happens when a master loses its disk. It must not join another shard until it is replaced, because the old shard's clients and replicas are still sent to its address.</summary>
     private bool IsNamedAsMaster(ShardNode spare, ClusterView view) =>
         view.Shards.Any(shard => shard.Master.Id == spare.Id && view.HasOrAwaitsSlots(shard.Name) && effects.IsWatched(shard.Name));
 
@@ -157,9 +147,7 @@ internal sealed class SpareNodeAssigner(
         return [placement.Nodes[0], .. others, placement.Nodes[^1]];
     }
 
-    /// <summary>
-    /// Finds a shard with slots that an operator has removed. A shard whose nodes still announce it is skipped, because it will be watched again.
-    /// </summary>
+    /// <summary>Finds a shard that an operator has removed but that still owns slots. Skips a shard that some node still reports as its own, because the sentinels will monitor that shard again.</summary>
     private string? FindGivenUp(ClusterView view) => view.Map?.Shards.FirstOrDefault(name =>
         effects.IsRemoved(name) && view.Map.RangesOf(name).Count > 0 && !roster.Nodes.Values.Any(node => node.ShardName == name));
 

@@ -28,7 +28,6 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepair repair,
 
     private void EndIfEmpty(Shard shard, ClusterView view, long now)
     {
-        // A shard counts as new if it has never been listed in the slot map.
         var isNew = view.Map?.Shards.Contains(shard.Name) != true;
         var left = roster.PresentIn(shard.Name, now);
         if (view.HasOrAwaitsSlots(shard.Name) || (isNew && left.Count > 0 && MayBegin(shard, view, now)))
@@ -40,7 +39,7 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepair repair,
         _emptySince.TryAdd(shard.Name, now);
         var isLate = now - _emptySince[shard.Name] >= EmptyMaxMs + times.StaggerMs;
 
-        // Stop watching a master that has moved to another shard, or this shard's monitor would interfere there.
+        // Forget a shard without slots once it has no nodes left, or at once if its master has moved to another shard, where this shard's monitor would interfere.
         if ((left.Count == 0 && (isLate || (!isNew && times.IsWarm(now)))) || roster.IsMasterElsewhere(shard, now))
         {
             effects.Log($"{shard.Name} has no slots and no nodes any more, and is forgotten");
@@ -57,9 +56,7 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepair repair,
         }
     }
 
-    /// <summary>
-    /// A cluster's first shards may take long to load their files. A later shard has no data, so its nodes are released if they cannot serve.
-    /// </summary>
+    /// <summary>Whether a new shard without slots may still start working. Before the first slot map, shards get time to load their files. A shard added later has no data to load, so it must be able to serve, or its nodes are released.</summary>
     private bool MayBegin(Shard shard, ClusterView view, long now) =>
         view.Map is null ? roster.KeepsWorking(shard, now) && !roster.IsMasterElsewhere(shard, now) : roster.CanServe(shard, now);
 
@@ -75,7 +72,7 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepair repair,
 
             var isLate = isSurplus && !_surplusSince.TryAdd(node, now) && now - _surplusSince[node] >= times.ReplaceAfterMs + times.StaggerMs;
 
-            // A node that has been silent may have been reassigned meanwhile, and must not lose that assignment.
+            // Release a node only if it has reported recently. A silent node may have been assigned to another shard meanwhile, and must not lose that assignment.
             if (heard.IsFresh(now) && (isLate || ShardAssigner.IsOver(heard.ShardName, view) || IsStranded(heard, view, now)))
             {
                 effects.Assign(node, "", []);
@@ -88,7 +85,7 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepair repair,
         node.ShardName.Length > 0 && now - node.Since >= EmptyMaxMs + times.StaggerMs && !effects.IsWatched(node.ShardName)
         && (!view.HasOrAwaitsSlots(node.ShardName) || WasBeingRecreated(node.ShardName, now));
 
-    /// <summary>Whether an operator has removed the shard, and all its replacement nodes started empty and have had no contact with a master.</summary>
+    /// <summary>Whether a shard that an operator has removed was being recreated from empty nodes, none of which has had contact with a master yet.</summary>
     private bool WasBeingRecreated(string shardName, long now) =>
         effects.IsRemoved(shardName) && roster.PresentIn(shardName, now).TrueForAll(node => roster.Nodes[node].ConfiguredMembers.Count > 0);
 }

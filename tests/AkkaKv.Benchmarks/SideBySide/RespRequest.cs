@@ -27,7 +27,7 @@ internal sealed class RespRequest
         return this;
     }
 
-    /// <summary>Writes the request, begins the next one, and returns how many bytes it had.</summary>
+    /// <summary>Writes the request to a stream, resets this builder for the next request, and returns the number of bytes written.</summary>
     public int WriteTo(Stream target)
     {
         var header = Encoding.ASCII.GetBytes($"*{_count}\r\n");

@@ -104,7 +104,7 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
     {
         await check(TopologyChange.Start);
 
-        // Nearly every slot changes its shard, and no shard is ever empty.
+        // These moves give nearly every hash slot to another shard, without ever leaving a shard with no slots.
         foreach ((string slots, int shard) in ((string, int)[])[("1-5460", 2), ("5462-10922", 3), ("10924-16383", 1)])
         {
             await AdministerAsync("move", $"127.0.0.1:{await MasterAsync(shard)}", slots);

@@ -112,7 +112,7 @@ public sealed class CopyTests : IDisposable
         return masters;
     }
 
-    /// <summary>Only database 0 is in use, and a node of a cluster refuses to select another.</summary>
+    /// <summary>Reads the data of all masters. Only database 0 is read, because the test uses no other and a cluster node refuses to select another.</summary>
     private static async Task<List<string>> ContentAsync(IEnumerable<int> ports) =>
         [.. (await MastersAsync(ports)).SelectMany(port => ServerContent.Read(port, databases: 1)).Order(StringComparer.Ordinal)];
 
@@ -126,7 +126,7 @@ public sealed class CopyTests : IDisposable
         Assert.False(copy.Output.Contains("differ", StringComparison.Ordinal), copy.Output);
         Assert.InRange(report.RootElement.GetProperty("keys").GetInt64(), 300, 600);
 
-        // The load still tries to write, so this also shows that the source stays paused.
+        // The load generator is still trying to write, so equal contents also show that the source cluster stays paused.
         Assert.Equal(await ContentAsync(source.Ports), await ContentAsync(DataPortsOf(target)));
     }
 

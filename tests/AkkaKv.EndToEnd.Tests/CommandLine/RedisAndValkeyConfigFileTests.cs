@@ -13,7 +13,7 @@ public sealed class RedisAndValkeyConfigFileTests : IDisposable
     private readonly int _port = FreePorts.One();
     private readonly int _deadPort = FreePorts.One();
 
-    /// <summary>The lines that keep a process inside the test's directory and ports.</summary>
+    /// <summary>The redis.conf lines that confine a server to the test's own directory and port.</summary>
     private string IsolationLines =>
         $"port {_port}\nbind 127.0.0.1\ndir {_directory.FullName}\npidfile {_directory.FullName}/pid\ndaemonize no\nlogfile \"\"\n";
 
@@ -38,7 +38,7 @@ public sealed class RedisAndValkeyConfigFileTests : IDisposable
             await AskAsync(theirs, "CONFIG", "REWRITE");
         }
 
-        // The shipped lines come first and unchanged, so this start covers them too.
+        // The file begins with the unchanged configuration that the server's package ships, so this start also tests that configuration.
         using (TestProcess ours = TestProcess.AkkaKv(ProgramOf(server, "server"), _directory.Write("all.conf", $"{shipped}{string.Join('\n', all)}\n")))
         {
             Assert.Contains("redis_version:7.0.15", (await AskAsync(ours, "INFO", "server")).Text);

@@ -15,7 +15,7 @@ public sealed class CommandTableDifferentialTests
     /// <summary>The arities that newer options have changed since Redis 7.0.</summary>
     private static readonly Dictionary<string, long> NewerArities = new()
     {
-        // Valkey reports arity -4 for CLUSTER MIGRATESLOTS, but also needs seven arguments.
+        // Valkey reports arity -4 for CLUSTER MIGRATESLOTS, but it needs at least seven arguments, as AkkaKv does.
         ["cluster|migrateslots"] = -7,
         ["cluster|replicate"] = -3,
         ["command|getkeys"] = -3,
@@ -25,7 +25,7 @@ public sealed class CommandTableDifferentialTests
         ["zrevrank"] = -3,
     };
 
-    /// <summary>The commands that have gained options since Redis 7.0. They must still describe every word that 7.0 describes.</summary>
+    /// <summary>The commands that have gained options since Redis 7.0. Their COMMAND DOCS must still list every option keyword that Redis 7.0 lists.</summary>
     private static readonly string[] WithNewerOptions =
     [
         "bgsave", "bitcount", "bitop", "client|kill", "client|list", "cluster|replicate", "cluster|setslot", "geosearch", "geosearchstore", "hscan",
@@ -106,11 +106,11 @@ public sealed class CommandTableDifferentialTests
         Assert.True(all.Length == 0, all);
     }
 
-    /// <summary>The words of the options in a description of arguments, which are its only upper-case words.</summary>
+    /// <summary>Extracts the option keywords from a COMMAND DOCS argument description. They are its only upper-case words.</summary>
     private static IEnumerable<string> Tokens(string arguments) =>
         arguments.Split([' ', ',', '"', '[', ']']).Where(word => word.Length > 0 && char.IsAsciiLetterUpper(word[0]));
 
-    /// <summary>Maps full names to commands and subcommands, without the array commands and module commands (which include vector sets).</summary>
+    /// <summary>Indexes a COMMAND reply by the full names of its commands and subcommands. Commands in the <c>@array</c> category and module commands, which include vector sets, are left out.</summary>
     private static Dictionary<string, RespValue> CoreCommands(RespValue commands) => commands.Items
         .Where(command => command[2].Items.All(flag => flag.Text != "module") && command[6].Items.All(category => category.Text != "@array"))
         .SelectMany(command => (RespValue[])[command, .. command[9].Items])
@@ -123,7 +123,7 @@ public sealed class CommandTableDifferentialTests
             command => string.Join(
                 " / ", new[] { 2, 6, 7 }.Select(i => string.Join(' ', command[i].Items.Select(item => item.Text).Order(StringComparer.Ordinal)))));
 
-    /// <summary>The descriptions of arguments, by the commands' full names.</summary>
+    /// <summary>Maps each command's full name to the description of its arguments in a COMMAND DOCS reply.</summary>
     private static Dictionary<string, string> Arguments(RespValue docs)
     {
         Dictionary<string, string> found = [];

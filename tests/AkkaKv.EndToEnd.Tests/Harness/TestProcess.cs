@@ -97,7 +97,7 @@ public sealed class TestProcess : IDisposable
         kill.WaitForExit();
     }
 
-    /// <summary>Keeps the logs of a directory that is about to be removed, if output is kept.</summary>
+    /// <summary>Copies the log files out of a directory that is about to be deleted, if the test run is configured to keep process output.</summary>
     public static void KeepLogs(string directory)
     {
         if (KeptOutput is null)

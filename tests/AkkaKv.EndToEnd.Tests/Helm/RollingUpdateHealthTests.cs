@@ -5,7 +5,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.EndToEnd.Tests.Helm;
 
-/// <summary>Kubernetes stops the next pod as soon as the last one is ready.</summary>
+/// <summary>Tests the readiness check for rolling updates, in which Kubernetes stops the next pod as soon as the restarted one reports ready.</summary>
 [Trait(Suites.Name, Suites.Core)]
 public sealed class RollingUpdateHealthTests
 {

@@ -30,7 +30,7 @@ public sealed class ConfigRewriteTests
         Assert.Equal("5", await GetAsync(node, "maxmemory-samples"));
         Assert.Equal("OK", (await node.CallAsync("AUTH", "alice", "secret")).Text);
 
-        // Change the setting back and rewrite again; that must persist too.
+        // Undo the earlier changes and run CONFIG REWRITE again; the undoing must survive a restart too.
         await OkAsync(node, "CONFIG", "SET", "timeout", "0");
         Assert.Equal("1", (await node.CallAsync("ACL", "DELUSER", "alice")).Text);
         await OkAsync(node, "CONFIG", "REWRITE");

@@ -59,7 +59,7 @@ public sealed class DataDirectoryTests : IDisposable
             await StopAsync(again);
         }
 
-        // An additional node must not use the files of any earlier node.
+        // A node on a new port that shares the data directory must not load another node's files.
         using var other = await DataNode.StartAsync(DataDir);
         Assert.Equal(0, (await other.CallAsync("DBSIZE")).Integer);
         Assert.Contains($"127.0.0.1-{ports[0]}", await other.Process.LineAsync("has data of other nodes"));
@@ -86,7 +86,7 @@ public sealed class DataDirectoryTests : IDisposable
         Assert.Equal("backup", (await node.CallAsync("GET", "key")).Text);
         Assert.Contains(_directory.FullName, await node.Process.LineAsync("is loaded. From now on this node's files are in"));
 
-        // The backup stays unchanged, and does not overwrite later writes.
+        // A later write must leave the backup files unchanged, and must not be overwritten by the backup at the next start.
         await node.CallAsync("SET", "key", "later");
         await StopAsync(node);
         Assert.Equal(folder, Contents());

@@ -20,7 +20,7 @@ public sealed class LearnedSettingsTests
         group.Introduce();
         Assert.Equal(master, await group.AgreedMasterAsync(servers.MasterPort));
 
-        // The configured master returns and claims to be a master; the sentinels must not believe it.
+        // Restart the original master from the configuration file as a master. The sentinels must not switch back to it.
         servers.Start(servers.MasterPort, masterPort: null);
         await group.SettledAsync(servers.Ports, old: servers.MasterPort);
     }

@@ -46,7 +46,7 @@ public sealed class SentinelTutorialTests
         Assert.Equal("OK", (await three.CallAsync(follow, "no", "one")).Text);
         Assert.Equal("OK", (await three.CallAsync(follow, "127.0.0.1", $"{two.Port}")).Text);
         await LinkIsAsync(three, "up");
-        // In a partial resynchronisation the link is up before the missing writes have arrived.
+        // Poll for the value, because in a partial resynchronisation the replica reports its link as up before the missing writes have arrived.
         await Eventually.TrueAsync("what was written at the new master", async () => (await three.CallAsync("get", "a")).Text == "20");
         Assert.Equal(
             ["role:slave", "master_host:127.0.0.1", $"master_port:{two.Port}", "master_link_status:up"], (await ReplicationAsync(three)).Skip(1).Take(4));
@@ -133,7 +133,7 @@ public sealed class SentinelTutorialTests
     private static async Task<List<string>> ReplicationAsync(DataNode node) =>
         [.. (await node.CallAsync("info", "replication")).Text.Split("\r\n", StringSplitOptions.RemoveEmptyEntries)];
 
-    /// <summary>Ids and offsets differ from run to run.</summary>
+    /// <summary>Removes the value from INFO lines with replication ids and offsets, because those differ from run to run.</summary>
     private static string WithoutNumbers(string line) =>
         line.StartsWith("master_repl", StringComparison.Ordinal) ? line[..line.IndexOf(':', StringComparison.Ordinal)] : line;
 

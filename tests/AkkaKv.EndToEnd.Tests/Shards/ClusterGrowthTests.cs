@@ -43,7 +43,7 @@ public sealed partial class ClusterGrowthTests
 
     private static async Task AssertAllThereAsync(RespConnection client)
     {
-        // The two masters of a move hear of its end one after the other.
+        // Retry DBSIZE, because the source and target masters do not learn at the same moment that a slot move has ended.
         await Eventually.TrueAsync("all keys counted", async () => (await client.CallAsync("DBSIZE")).Integer == KeyCount);
         for (int i = 0; i < KeyCount; i += 97)
         {

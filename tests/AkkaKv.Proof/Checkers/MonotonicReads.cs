@@ -8,7 +8,7 @@ namespace AkkaKv.Proof.Checkers;
 /// </summary>
 public static class MonotonicReads
 {
-    /// <summary>Checks all connections that read the key.</summary>
+    /// <summary>Returns the violations of monotonic reads on all connections that read the counter's key.</summary>
     /// <param name="key">The counter's key.</param>
     /// <param name="history">The operations on the counter, in order for each connection; all but acknowledged reads are ignored.</param>
     /// <param name="allowed">The failover windows in which writes may be lost.</param>

@@ -69,7 +69,7 @@ public abstract class CopyTest(ITestOutputHelper output) : BackupTest(output)
         Assert.False(copy.HasEnded, copy.Thrown?.ToString());
     }
 
-    /// <summary>Polls every millisecond, to catch short-lived states.</summary>
+    /// <summary>Waits for a condition, checking it every simulated millisecond so that short-lived states are not missed.</summary>
     private protected void AwaitMoment(string what, Func<bool> hasCome)
     {
         for (var endMs = World.Queue.NowMs + PatienceMs; !hasCome(); World.Run(1))

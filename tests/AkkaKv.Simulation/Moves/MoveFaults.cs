@@ -4,10 +4,7 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>
-/// Faults aimed at slot moves. A move of a few keys is over in milliseconds, so faults at random times miss it. These prolong a move, or strike when it enters
-/// a state.
-/// </summary>
+/// <summary>Faults that target slot moves. A move of a few keys takes only milliseconds, so randomly timed faults would miss it. These faults slow a move down, or are triggered when it enters a given state.</summary>
 internal static class MoveFaults
 {
     public static readonly Fault[] All =
@@ -48,15 +45,13 @@ internal static class MoveFaults
                 return;
             }
 
-            // A handover is given up if the target needs 2 s to answer.
+            // Keep the added delay below 2 s, because a slot handover is abandoned if the target shard takes that long to answer.
             client.ExtraDelayUs = 1000 * scene.Random.Pick(50, 150, 150, 700, 1_000, 1_500);
             slowed.Add(client);
         }
     }
 
-    /// <summary>
-    /// Until all faults are repaired, runs a fault with some probability whenever a slot move enters a state. The action gets the move and its target.
-    /// </summary>
+    /// <summary>Each time a slot move enters a new state, injects a fault with the probability given for that state. Ends when the simulation repairs all faults. The callback gets the move and its target node.</summary>
     public static bool DuringMoves(FaultContext scene, Func<string, double> chanceOf, Action<FaultContext, WatchedMove, Host> strike)
     {
         scene.World.Moves.Entered += OnEntered;
@@ -72,7 +67,7 @@ internal static class MoveFaults
         }
     }
 
-    /// <summary>The probability of a link cut when a slot move enters a state. A cut affects the steps that follow it.</summary>
+    /// <summary>The probability of cutting a network link when a slot move enters the given state. The cut affects the later stages of the move.</summary>
     private static double CutChance(string state) => state switch
     {
         WatchedMove.Connecting => 0.2,
@@ -92,7 +87,7 @@ internal static class MoveFaults
         _ => 0,
     };
 
-    /// <summary>Cuts one of the three links that a move needs, mostly for less time than a failover takes.</summary>
+    /// <summary>Cuts one of the three network paths that a slot move needs: from the target to its replicas, from the source to the target, or from the source to the sentinels. The cut is usually shorter than a failover takes.</summary>
     private static void Cut(FaultContext scene, WatchedMove move, Host target)
     {
         var world = scene.World;

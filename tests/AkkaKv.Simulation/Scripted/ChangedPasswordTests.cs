@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A password that was set by a command holds until the configured one changes.</summary>
+/// <summary>Tests that a password set by a command stays in effect until the password in the configuration changes.</summary>
 public sealed class ChangedPasswordTests(ITestOutputHelper output) : PasswordTest(output)
 {
     [Fact]

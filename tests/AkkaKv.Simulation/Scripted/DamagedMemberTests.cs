@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Members of a quorum whose append-only files were damaged while they were down.</summary>
+/// <summary>Tests the restart of quorum members whose append-only files were damaged while they were down.</summary>
 public sealed class DamagedMemberTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     private const string Value = "amount=1000";
@@ -62,7 +62,7 @@ public sealed class DamagedMemberTests(ITestOutputHelper output) : ScriptedTest(
         Assert.Equal(0, replica.FailedStarts);
     }
 
-    /// <summary>Returns the file in which the killed node has the write.</summary>
+    /// <summary>Writes a key, kills the node, and returns the path of the node's append-only file that contains the write.</summary>
     private string WriteAndKill(Host node)
     {
         Assert.Equal("OK", Ask(Router, "SET", "balance", Value));

@@ -10,7 +10,7 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
 
     private const long DayMs = 24 * 3600 * 1000;
 
-    /// <summary>How long after its client gave up a request may still run: a router parks it for up to 5 s, and a connection stalls for as long.</summary>
+    /// <summary>How long a request may still be executed after its client has given up on it: a router may queue it for up to 5 s, and a connection may stall for another 5 s.</summary>
     private const long LateMaxMs = 10_000;
 
     private long _lossAllowedUntilMs = -1;
@@ -58,7 +58,7 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
 
     public void EndLoss() => _lossAllowedUntilMs = Math.Min(_lossAllowedUntilMs, Queue.NowMs);
 
-    /// <summary>Whether a state that a key had at this simulation time or later may have been lost by now.</summary>
+    /// <summary>Whether the simulation allows writes made at or after the given simulation time to have been lost by now.</summary>
     public bool MayHaveLostSince(long timeMs) => !Target.KeepsAcknowledgedWrites || timeMs <= _lossAllowedUntilMs;
 
     public void NoteShortTtl(RequestResult write, long ttlMs) =>
@@ -92,7 +92,7 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
         });
     });
 
-    /// <summary>Repeats a client step in bursts, so that a fault often finds a request in flight.</summary>
+    /// <summary>Repeats a simulated client's action in bursts, so that faults often hit while a request is in flight.</summary>
     public void Repeat(SimulationRandom random, long meanPauseMs, Action<Action> turn) =>
         Repeat(() => random.Chance(0.5) ? random.Between(0, 2) : random.Between(1, 4 * meanPauseMs), turn);
 }

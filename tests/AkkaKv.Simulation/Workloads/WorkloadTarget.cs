@@ -28,7 +28,7 @@ internal sealed record WorkloadTarget
 
     public EvictionPolicy Eviction { get; init; }
 
-    /// <summary>True with a quorum: no acknowledged write is lost and no read is stale. False: a key may go back to a state that it once had.</summary>
+    /// <summary>Whether the cluster guarantees that no acknowledged write is lost and no read is stale, as it does with a quorum. If false, a key may revert to an earlier state.</summary>
     public required bool KeepsAcknowledgedWrites { get; init; }
 
     public bool MayEvict(bool hasExpiry) =>

@@ -16,7 +16,7 @@ public sealed class FullSyncWarmUpTests
         {
             var rehearsal = system.ActorOf(FullSyncWarmUp.Props(directory.FullName), "rehearsal");
 
-            // The actor ignores this message, and must stop by itself.
+            // The warm-up actor ignores the stop message, so this call only waits for the actor to stop by itself.
             Assert.True(await rehearsal.GracefulStop(Limit, "nothing"));
             Assert.Empty(directory.EnumerateFileSystemInfos());
         }

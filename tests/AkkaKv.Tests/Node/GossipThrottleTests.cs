@@ -22,7 +22,7 @@ public sealed class GossipThrottleTests
         var daemon = await node.Sys.ActorSelection("/system/cluster/core/daemon").ResolveOne(Deadline);
         await node.AwaitConditionAsync(() => Task.FromResult(pace.IsIdle(daemon, interval)), Deadline, Poll);
 
-        // The failure detector starts watching an address at its first heartbeat. No second heartbeat follows here.
+        // Send a single heartbeat, which makes Akka's failure detector start monitoring the address. No further heartbeat follows.
         cluster.FailureDetector.Heartbeat(cluster.SelfAddress);
 
         await node.AwaitConditionAsync(() => Task.FromResult(!pace.IsIdle(daemon, interval)), Deadline, Poll);

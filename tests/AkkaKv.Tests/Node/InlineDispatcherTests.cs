@@ -48,7 +48,7 @@ public sealed class InlineDispatcherTests()
 
             actor.Tell(ran);
 
-            // Keeps the thread alive until the message has run, so that its id is not reused.
+            // Keep the sending thread alive until the actor has handled the message, so that no other thread can get the same thread id.
             ran.Task.Wait(TimeSpan.FromSeconds(10));
         });
         thread.Start();

@@ -21,7 +21,7 @@ public sealed class PublishWindowTests
         Assert.Equal(PublishFlowControl.BytesMax / Megabyte, Enumerable.Range(0, 100).Count(_ => window.TrySend(Megabyte)));
         Assert.Equal(100 - (PublishFlowControl.BytesMax / Megabyte), window.TakeDropped());
 
-        // The first probe is lost.
+        // Simulate the loss of the first probe, which asks the receiver to confirm the messages so far, by never answering it.
         Assert.NotNull(window.TakeProbe(again: false));
         Assert.Null(window.TakeProbe(again: false));
         window.Confirm(window.TakeProbe(again: true)!.Value);
@@ -41,7 +41,7 @@ public sealed class PublishWindowTests
             ActorRefs.Nobody), "node");
         await sender.FishForMessageAsync<NodeAnnouncement>(_ => true, Deadline);
 
-        // The announcement can arrive before the cluster membership event, and until then no message is relayed.
+        // Retry until a published message gets through. The receiver's announcement can arrive before the cluster membership event, and no message is relayed before that event.
         await receiver.AwaitAssertAsync(
             async () =>
             {

@@ -206,7 +206,7 @@ public sealed class RequestRoundTests : IKeyspaceWorkRunner, IDisposable
 
     void IKeyspaceWorkRunner.ReportDefect(Exception defect, object message) => Assert.Fail(defect.ToString());
 
-    /// <summary>Each request comes from a new client, all in one round of the socket thread.</summary>
+    /// <summary>Delivers each request from a new client, all within one iteration of the socket thread's event loop.</summary>
     private void Arrive(params string[] requests)
     {
         var count = _clients.Count + requests.Length;

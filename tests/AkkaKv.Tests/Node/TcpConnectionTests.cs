@@ -217,7 +217,7 @@ public sealed class TcpConnectionTests
         await pair.EchoAsync(2 * length);
         Assert.True(SpinWait.SpinUntil(() => pair.Traffic.Held == 0, Deadline), $"{pair.Traffic.Held} bytes are held.");
 
-        // Uses a new connection, because the kernel enlarges the buffers of a peer that has read much.
+        // Use a new connection for this check, because the kernel has enlarged the first connection's socket buffers after so much traffic.
         using var leaving = await ConnectionPair.ConnectAsync(way);
         leaving.Connection.SendMuch(length);
         Assert.InRange(leaving.Traffic.Held, length / 4, length + 100_000);
@@ -290,7 +290,7 @@ public sealed class TcpConnectionTests
         }
     }
 
-    /// <summary>How many rounds a race test runs. Each round has a new connection, and a TLS handshake costs as much as many rounds without one.</summary>
+    /// <summary>How many times a race test is repeated. TLS gets fewer repetitions, because each opens a new connection and the handshake is slow.</summary>
     private static int RoundsFor(TransportKind way) => way is TransportKind.AcceptedTls or TransportKind.OutgoingTls ? 20 : 50;
 
     /// <summary>The kind of socket and I/O path that a connection test uses.</summary>
@@ -451,7 +451,7 @@ public sealed class TcpConnectionTests
 
         public int TimesClosed { get; private set; }
 
-        /// <summary>The number of bytes that are echoed together.</summary>
+        /// <summary>The test connection waits until it has received at least this many bytes before it echoes them.</summary>
         public int RequestLength { get; set; }
 
         public bool HasReceiveBuffer => Buffer.Length > 0;

@@ -40,7 +40,7 @@ internal sealed class MemorySocket : ConnectedSocket
         _owner?.OnReadable();
     }
 
-    /// <summary>The peer ends its stream while the connection does not receive.</summary>
+    /// <summary>Simulates the peer closing its sending side while the connection has no receive pending.</summary>
     public void HangUp()
     {
         _io.IsEnded = true;

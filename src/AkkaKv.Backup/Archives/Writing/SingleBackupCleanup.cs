@@ -31,7 +31,7 @@ internal static class SingleBackupCleanup
 
     public static async Task DeleteAsync(ArchiveFiles files, string backup, bool keepsFinished, CancellationToken stop)
     {
-        // A writer checks for the "deleting" mark after storing its manifest, so either the writer sees the mark or we see the manifest.
+        // A backup writer checks for the "deleting" marker file after it has stored its manifest, so either the writer sees that file or this cleanup sees the manifest.
         var mark = $"{backup}/{ArchiveNames.Deleting}";
         await files.TryCreateAsync(mark, default, stop);
         var entries = await files.ListAsync(backup, stop);

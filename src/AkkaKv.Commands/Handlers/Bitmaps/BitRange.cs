@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Bitmaps;
 /// <summary>Counts and finds bits in a range of a value. Bit 0 is the highest bit of the first byte, as in Redis. Ranges include both ends.</summary>
 public static class BitRange
 {
-    /// <summary>How many bits are set from <paramref name="first"/> to <paramref name="last"/>; 0 when the run is empty.</summary>
+    /// <summary>Counts the set bits from position <paramref name="first"/> to <paramref name="last"/>; 0 if the range is empty.</summary>
     public static long Count(ReadOnlySpan<byte> value, long first, long last)
     {
         if (first > last)
@@ -55,7 +55,7 @@ public static class BitRange
         return a + b + c + d;
     }
 
-    /// <summary>The first bit equal to <paramref name="bit"/> from <paramref name="first"/> to <paramref name="last"/>, or -1.</summary>
+    /// <summary>Returns the position of the first bit equal to <paramref name="bit"/> between <paramref name="first"/> and <paramref name="last"/>; -1 if there is none.</summary>
     public static long Find(ReadOnlySpan<byte> value, bool bit, long first, long last)
     {
         if (first > last)

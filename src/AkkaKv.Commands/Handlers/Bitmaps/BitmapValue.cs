@@ -14,7 +14,7 @@ internal static class BitmapValue
     /// <param name="key">The key of the bitmap to open.</param>
     /// <param name="lastBit">The highest bit that will be written.</param>
     /// <param name="value">Receives the bitmap's bytes, to be changed in place.</param>
-    /// <param name="grown">Whether the value was created or extended, which counts as a change even if no bit flips.</param>
+    /// <param name="grown">Whether the bitmap was created or extended, which counts as a change even if no bit flips.</param>
     public static bool TryOpen(CommandContext context, ReadOnlySpan<byte> key, long lastBit, out Span<byte> value, out bool grown)
     {
         value = default;

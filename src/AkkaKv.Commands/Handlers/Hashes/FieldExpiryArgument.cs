@@ -30,7 +30,7 @@ internal static class FieldExpiryArgument
             return true;
         }
 
-        // Valkey allows times after the year 4199. A write from a Valkey master must not be refused for that.
+        // Valkey allows field expiry times after the year 4199, which is our limit. Cap such a time instead of refusing a write that a Valkey master has replicated.
         if (context.IsReplicated)
         {
             expireAtMs = LatestMs;

@@ -23,7 +23,7 @@ internal static class ReplicationInfo
         {
             text.Field("min_slaves_good_slaves", context.Engine.Replication.CountReplicasWithin(settings.MinReplicasMaxLagSeconds));
 
-            // Redis lacks min_replicas_to_write. It is omitted for the value 1, which min_slaves_good_slaves already implies.
+            // Redis has no min_replicas_to_write field, so write it only if it is above 1. The presence of min_slaves_good_slaves already implies a value of at least 1.
             if (settings.MinReplicasToWrite > 1)
             {
                 text.Field("min_replicas_to_write", settings.MinReplicasToWrite);
@@ -121,7 +121,7 @@ internal static class ReplicationInfo
             text.Field("master_link_down_since_seconds", master.DownSinceSeconds);
         }
 
-        // Redis lacks slave_data_may_differ. It is omitted in normal operation, so that INFO matches Redis's.
+        // Redis has no slave_data_may_differ field, so write it only when it is true. INFO then matches Redis's in normal operation.
         if (master.MayDiffer)
         {
             text.Flag("slave_data_may_differ", true);

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Keys;
 
-/// <summary>Reads the number of a database: SELECT, MOVE, COPY … DB.</summary>
+/// <summary>Parses the database number argument of SELECT, MOVE and COPY … DB.</summary>
 internal static class DatabaseArgument
 {
     /// <summary>

@@ -116,7 +116,7 @@ internal static class RenameAndCopyCommands
         CopyAsRestorePropagation.Propagate(context, target, to, payload.Span);
         if (isThere)
         {
-            // Redis deletes the existing key first, so the copy counts as a new key.
+            // When COPY replaces a key, Redis deletes that key first, so it publishes a "new" keyspace event. Do the same.
             context.NotifyKeyspaceEvent(KeyspaceEvents.NewKey, "new"u8, to, target);
         }
 

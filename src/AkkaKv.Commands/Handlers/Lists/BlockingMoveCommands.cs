@@ -42,7 +42,7 @@ internal static class BlockingMoveCommands
             return MoveCommands.TryMove(context, from, to);
         }
 
-        // If blocking is not allowed, the reply is LMOVE's null. A timeout gets the same reply as in other blocking commands.
+        // If the client may not block, as inside MULTI, reply with a null bulk string like LMOVE. A client that blocks and times out gets the usual timeout reply of blocking commands instead.
         if (!context.TryWaitForKeys(new MoveWait(from, to), 1, 1, deadlineMs))
         {
             context.Reply.NullBulk();

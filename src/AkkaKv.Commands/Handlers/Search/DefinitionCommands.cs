@@ -68,7 +68,7 @@ internal static class DefinitionCommands
         context.FindIndex(2, "Unknown index name (or name is an alias itself)");
         if (context.Engine.Indexes.HasAlias(context.Name(1)))
         {
-            // The alias will be removed from the index that it now points to, so the user must have access to that index too.
+            // Updating an alias removes it from the search index that it currently points to, so check that the user may access that index too.
             context.FindIndex(1, SearchCommand.UnknownIndex);
         }
 
@@ -99,7 +99,7 @@ internal static class DefinitionCommands
         context.Reply.Ok();
     }
 
-    /// <summary>Runs the first time slice of the index build at once, so that an index over few keys is complete before the reply.</summary>
+    /// <summary>Builds a new search index for a short time before replying, so that an index over few keys is already complete when the client gets the reply.</summary>
     private static void BuildFirstSlice(CommandContext context, SearchIndexCatalogEntry entry)
     {
         long until = context.Engine.Server.TimestampNanoseconds + FirstSliceNanoseconds;

@@ -34,8 +34,7 @@ internal static class IndexRestore
             throw new SearchException($"Maximum number of indexes or aliases ({IndexCatalog.CountMax}) reached");
         }
 
-        // A shard that owns slots gets every index definition change from clients. The source of a slot move may lag behind, and its definitions would undo the
-        // latest change.
+        // Ignore index definitions from the source of a slot move if this shard already owns slots. Such a shard gets every index change from clients, and a lagging source's definitions would undo the latest one.
         if (context.Session.Import is null || !HasSlots(context))
         {
             Replace(context, present, wanted);
@@ -44,9 +43,7 @@ internal static class IndexRestore
         context.Reply.Ok();
     }
 
-    /// <summary>
-    /// Drops stale indexes when an import begins. A shard without slots has missed definition changes, and a source without indexes sends none.
-    /// </summary>
+    /// <summary>Drops all search indexes when a shard without slots begins to import some. Such a shard has missed index changes, and a source that has no indexes would send nothing to replace the stale ones.</summary>
     public static void DropStale(CommandContext context)
     {
         if (!HasSlots(context))
@@ -60,7 +57,7 @@ internal static class IndexRestore
     private static bool HasSlots(CommandContext context) =>
         context.Engine.Cluster is { View.Map: { } map } cluster && map.RangesOf(cluster.ShardName).Count > 0;
 
-    /// <summary>Replaces the present index definitions with the wanted ones, and propagates only the differences as ordinary commands.</summary>
+    /// <summary>Replaces the current search index definitions with <paramref name="wanted"/>, and propagates only the differences, as ordinary commands.</summary>
     private static void Replace(CommandContext context, IndexDefinitionSet present, IndexDefinitionSet wanted)
     {
         context.Engine.Indexes.ReplaceDefinitions(wanted.Requests);

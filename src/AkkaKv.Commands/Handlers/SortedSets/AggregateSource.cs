@@ -29,11 +29,11 @@ internal readonly record struct AggregateSource(Entry Entry, double Weight)
             : database.ReadSortedSet(Entry).TryGetScore(member, out score);
     }
 
-    /// <summary>All members with their unweighted scores.</summary>
+    /// <summary>Enumerates the members of this input set with their scores, before WEIGHTS is applied.</summary>
     public AggregateSourceEnumerator GetMembers(Database database) => new(database, Entry);
 }
 
-/// <summary>Goes through the members of an <see cref="AggregateSource"/>.</summary>
+/// <summary>Enumerates the members of one input set of ZUNION, ZINTER or ZDIFF; see <see cref="AggregateSource"/>.</summary>
 internal ref struct AggregateSourceEnumerator
 {
     private readonly bool _isSet;

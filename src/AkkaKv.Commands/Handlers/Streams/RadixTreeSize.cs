@@ -14,7 +14,7 @@ internal static class RadixTreeSize
     /// <summary>The number of radix tree nodes that Redis would need for a stream's keys; 1 for an empty tree.</summary>
     public static long NodesFor(StreamNodeEnumerator keys)
     {
-        // A branch is identified by its depth. The stack holds the branches on the path to the last key.
+        // The stack holds the radix tree's branch nodes on the path to the most recent key, each represented by its depth.
         Span<int> branches = stackalloc int[KeySize + 1];
         int depth = 0;
         long nodes = 0;
@@ -25,7 +25,7 @@ internal static class RadixTreeSize
             StreamId key = keys.MasterId;
             if (!isFirst)
             {
-                // The keys diverge at this byte, so the subtrees of deeper branches are complete.
+                // Find the first byte at which this key differs from the previous one. Keys come in order, so the radix tree's branches below that depth are complete and can be counted.
                 int common = CommonBytes(previous, key);
                 int lower = KeySize;
                 while (depth > 0 && branches[depth - 1] > common)
@@ -59,13 +59,11 @@ internal static class RadixTreeSize
             end = branch;
         }
 
-        // Count the radix tree's root: the bytes that precede the first branch, or the bytes of the only key.
+        // Add the top of the radix tree: the first branch or the only leaf, plus one node if any key bytes precede it.
         return nodes + 1 + (end > 0 ? 1 : 0);
     }
 
-    /// <summary>
-    /// Counts the radix tree nodes on one edge of a branch: an optional node for bytes without branching, and the branch or leaf at the edge's end.
-    /// </summary>
+    /// <summary>Counts the radix tree nodes from a branch node down to the next branch or leaf: that branch or leaf, plus one node if there are bytes in between.</summary>
     private static int NodesBetween(int branch, int lower) => (lower > branch + 1 ? 1 : 0) + 1;
 
     private static int CommonBytes(StreamId left, StreamId right)

@@ -116,7 +116,7 @@ internal static class StreamInfoCommands
         return true;
     }
 
-    /// <summary>Begins the reply map of XINFO STREAM, to which the caller adds <paramref name="moreFields"/> fields.</summary>
+    /// <summary>Writes the map header and the common fields of an XINFO STREAM reply. The caller must then add <paramref name="moreFields"/> more fields.</summary>
     private static void ReplyState(CommandContext context, StreamView stream, int moreFields)
     {
         ReplyWriter reply = context.Reply;

@@ -4,10 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>How ids, entries and the errors about groups are written.</summary>
+/// <summary>Writes stream ids, stream entries and consumer group errors to replies.</summary>
 internal static class StreamReplies
 {
-    /// <summary>Writes an entry id.</summary>
+    /// <summary>Writes a stream entry's id as a bulk string.</summary>
     public static void Id(this ReplyWriter reply, StreamId id)
     {
         Span<byte> text = stackalloc byte[StreamId.MaxTextLength];

@@ -10,7 +10,7 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// </summary>
 internal sealed class StreamWait(StreamReadRequest request, StreamId[] ids) : BlockingCommandHandler
 {
-    // The default COUNT for a woken client, so that an old id does not return the whole stream.
+    // The COUNT used when a blocked XREAD or XREADGROUP without COUNT is woken, so that reading from an old id does not return the whole stream.
     private const long DefaultCount = 1000;
 
     public override DataType Type => DataType.Stream;

@@ -24,7 +24,7 @@ internal static class LcsCommand
             return;
         }
 
-        // The second lookup may have removed an expired key, which invalidates the first entry.
+        // Look up the first key again: looking up the second may have deleted an expired key, which invalidates the earlier result.
         first = context.LookupQuiet(context.Args[1]);
         ReadOnlySpan<byte> left = first.Exists ? first.StringValue : default;
         ReadOnlySpan<byte> right = second.Exists ? second.StringValue : default;

@@ -83,7 +83,7 @@ internal static class TopKWriteCommands
             end += 2;
         }
 
-        // A replicated command reports no bad increment, because a replica would treat the error as divergence.
+        // Do not report an invalid increment when the command comes from the master, because a replica takes any error as a sign that its data has diverged.
         bool reportsError = end < args.Count && !context.IsReplicated;
         var list = new TopKEditor(context.Database, entry);
         context.Reply.Array(((end - FirstItem) / 2) + (reportsError ? 1 : 0));
@@ -116,9 +116,7 @@ internal static class TopKWriteCommands
         }
     }
 
-    /// <summary>
-    /// Checks the memory for adding items to a top-k list. Assumes that as many as possible enter the list, so that the command cannot fail halfway.
-    /// </summary>
+    /// <summary>Checks that adding the items keeps a top-k list within its size limit. It assumes the worst case, in which as many items as possible enter the list, so that the command cannot fail halfway.</summary>
     private static bool HasRoomForItems(CommandContext context, Entry entry, int step)
     {
         (long total, long longest) = (0, 0);

@@ -4,7 +4,7 @@ using AkkaKv.Search;
 
 namespace AkkaKv.Commands.Search.Shards;
 
-/// <summary>Distinguishes requests that a router sends to all shards from those that reach only this one.</summary>
+/// <summary>Distinguishes search requests that a router has sent to all shards from those that were sent only to this shard.</summary>
 internal static class RoutedSearchRequests
 {
     /// <summary>
@@ -14,10 +14,7 @@ internal static class RoutedSearchRequests
     public static bool IsFromRouter(CommandContext context) =>
         context is { Session.IsRouted: true, IsInTransaction: false, IsInScript: false } && context.IsWord(0, context.Row.NameBytes.Span);
 
-    /// <summary>
-    /// Wraps a handler that describes indexes. A shard without slots misses index changes, so it makes a router wait for the next slot map instead of
-    /// answering.
-    /// </summary>
+    /// <summary>Wraps the handler of a command that describes search indexes. A shard without slots does not receive index changes, so it answers a router with TRYAGAIN, which makes the router wait for the next slot map.</summary>
     public static CommandHandler OfOwners(CommandHandler handler) => SearchCommand.Of(context =>
     {
         if (context is { Session.IsRouted: true, Engine.Cluster.HasSlots: false })

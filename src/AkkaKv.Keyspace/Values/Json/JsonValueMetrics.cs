@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// <summary>Computations that traverse a whole JSON value: depth, sizes and equality.</summary>
 internal static unsafe class JsonValueMetrics
 {
-    /// <summary>Characters of the longest float, <c>-2.2250738585072014e-308</c>. Formatting each one only to measure it would be slow.</summary>
+    /// <summary>The text length assumed for every float in a JSON value: that of the longest, <c>-2.2250738585072014e-308</c>. Formatting each float only to measure it would be slow.</summary>
     public const int FloatTextSize = 24;
 
     public static int DepthOf(JsonValue value)
@@ -50,7 +50,7 @@ internal static unsafe class JsonValueMetrics
         return size;
     }
 
-    /// <summary>A child's contribution to the text size of its parent.</summary>
+    /// <summary>The bytes that an array element or object member adds to its parent's JSON text, including a separator and the member's name.</summary>
     public static long TextSizeOfChild(JsonChild child, bool isMember) => TextSizeOf(child.Value) + 1 + (isMember ? TextSizeOfName(child.Name) : 0);
 
     /// <summary>The text size of a JSON member name, including its quotes and colon.</summary>

@@ -10,7 +10,7 @@ public readonly record struct ScoreRange(double Min, double Max, bool WithoutMin
     /// <summary>Whether the range cannot contain any score.</summary>
     public bool IsEmpty => Min > Max || (Min == Max && (WithoutMin || WithoutMax));
 
-    /// <summary>Whether a score is before the range.</summary>
+    /// <summary>Whether a sorted set score is below the lower end of the range.</summary>
     public bool IsBefore(double score) => WithoutMin ? score <= Min : score < Min;
 
     /// <summary>Whether a score is after the range.</summary>

@@ -13,7 +13,7 @@ public enum TrimDecision
     Stop,
 }
 
-/// <summary>Decides about each entry that a trim would remove.</summary>
+/// <summary>Decides, for each stream entry that trimming would remove, whether it is really removed.</summary>
 public interface ITrimFilter
 {
     /// <summary>Decides whether a trim removes a stream entry. Called in id order; may change the stream's groups, but not its entries.</summary>

@@ -12,15 +12,12 @@ internal unsafe struct IdTreeRoot
     public long Count;
 }
 
-/// <summary>
-/// A B+ tree in native memory from stream ids to addresses. It indexes a stream's nodes and the pending entries of groups and consumers. Ascending ids fill the
-/// nodes completely; an underfull node is merged with a sibling. The tree does not own the addressed memory.
-/// </summary>
+/// <summary>A B+ tree in native memory that maps stream ids to pointers. It indexes the nodes that store a stream's entries, and the pending entries of groups and consumers. Inserting ids in ascending order fills the tree's nodes completely; an underfull one is merged with a sibling. The tree does not own the memory pointed to.</summary>
 /// <param name="root">The root of the stream id tree.</param>
 /// <param name="heap">The heap that holds the tree's nodes; may be null if the tree is only read.</param>
 internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
 {
-    // The maximum height of the id tree. With at least 8 ids in every node but the last ones, this is more levels than any memory holds.
+    // The maximum height of the stream id tree. Every tree node except the rightmost ones has at least 8 ids, so a tree of this height would not fit into any memory.
     private const int MaxHeight = 24;
     private const int ScarceCount = IdTreeNode.MaxCapacity / 4;
     private const int JoinedCount = IdTreeNode.MaxCapacity * 3 / 4;
@@ -90,7 +87,7 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
         var leaf = Descend(id, branches, indexes, out var height);
         for (var level = 0; level < height; level++)
         {
-            // The first stream id stored in a B+ tree branch must remain a lower bound of all ids in that branch's subtree.
+            // If the new id is smaller than the first id of an inner B+ tree node, lower that first id: it must stay a lower bound of all ids in the node's subtree.
             if (indexes[level] == 0 && id < IdTreeNode.Ids(branches[level])[0])
             {
                 IdTreeNode.Ids(branches[level])[0] = id;
@@ -143,7 +140,7 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
     {
         while (node->IsFull)
         {
-            // When an id is appended at the end of the tree, the split leaves the old node full.
+            // Split the full tree node in half. If the id goes at its end, leave the node full instead, so that ascending ids pack the tree densely.
             var right = IdTreeNode.Create(heap!, node->Level);
             var kept = index == node->Count ? node->Count : node->Count / 2;
             IdTreeNode.Move(node, kept, right, node->Count - kept);
@@ -161,7 +158,7 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
                 IdTreeNode.Insert(node, index, id, value);
             }
 
-            // Now the new node has to be put into the branch above.
+            // Insert the B+ tree node created by the split into its parent node, or into a new root.
             id = IdTreeNode.Ids(right)[0];
             value = (nint)right;
             if (height == 0)

@@ -7,7 +7,7 @@ internal readonly unsafe struct IdTreeCursor(IdTreeNode* leaf, int index)
 
     public StreamId Id => IdTreeNode.Ids(leaf)[index];
 
-    /// <summary>The value stored under the id.</summary>
+    /// <summary>The pointer that the tree stores for the stream id at this cursor.</summary>
     public byte* Value
     {
         get => (byte*)IdTreeNode.Values(leaf)[index];

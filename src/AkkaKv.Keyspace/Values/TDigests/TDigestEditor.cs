@@ -17,7 +17,7 @@ public readonly ref struct TDigestEditor
 
     private TDigestView View => new(_location.Entry);
 
-    /// <summary>Adds a new key with an empty digest.</summary>
+    /// <summary>Adds a new key that holds an empty t-digest.</summary>
     /// <param name="database">The database to add the t-digest to.</param>
     /// <param name="key">The key of the new t-digest.</param>
     /// <param name="compression">The t-digest's compression parameter, from 1 to <see cref="TDigestView.CompressionMax"/>.</param>
@@ -58,12 +58,12 @@ public readonly ref struct TDigestEditor
         return true;
     }
 
-    /// <summary>Adds finite values, and leaves them in another order. The digest must not exceed <see cref="TDigestView.ObservationsMax"/> with them.</summary>
+    /// <summary>Adds finite values to the t-digest, and reorders <paramref name="values"/> in doing so. The caller must ensure that the total stays within <see cref="TDigestView.ObservationsMax"/> observations.</summary>
     public void Add(Span<double> values)
     {
         _location.BeginChange();
 
-        // All memory is taken first, so that nothing has changed if there is none.
+        // Allocate all memory first, so that the t-digest stays unchanged if an allocation fails.
         var count = View.Centroids.Length;
         var batchMax = Math.Min(values.Length, View.Capacity);
         using var room = new PooledBuffer<Centroid>(batchMax);
@@ -112,10 +112,7 @@ public readonly ref struct TDigestEditor
         return (int)Math.Min(count, TDigestHeader.Empty(compression).Capacity);
     }
 
-    /// <summary>
-    /// Truncates the t-digest to this many centroids. The value's length determines their number, so it is set first, before an attempt to move to a smaller
-    /// block that may fail.
-    /// </summary>
+    /// <summary>Truncates the t-digest to the given number of centroids. That number is derived from the stored value's length, so the length is set first; moving to a smaller allocation afterwards may fail.</summary>
     private void Truncate(int count)
     {
         var length = TDigestView.SizeOf(count);

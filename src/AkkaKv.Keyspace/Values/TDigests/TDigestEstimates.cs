@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Values.TDigests;
 /// </summary>
 public static class TDigestEstimates
 {
-    /// <summary>The value below which this fraction of the observations lies, from 0 to 1.</summary>
+    /// <summary>Estimates a t-digest's quantile: the value below which the given fraction (0 to 1) of the observations lies.</summary>
     public static double Quantile(this TDigestView digest, double fraction)
     {
         var centroids = digest.Centroids;
@@ -57,7 +57,7 @@ public static class TDigestEstimates
             : CentroidMerge.Between(left.Mean, right.Mean, fromLeft / (toRight + fromLeft));
     }
 
-    /// <summary>The fraction of the observations that are less than a value, with half of those that equal it.</summary>
+    /// <summary>Estimates a t-digest's CDF: the fraction of observations below a value, plus half the fraction equal to it.</summary>
     public static double FractionBelow(this TDigestView digest, double value)
     {
         var centroids = digest.Centroids;
@@ -106,7 +106,7 @@ public static class TDigestEstimates
         return (start + Scale(right.Middle - ExactHalf(right) - start, left.Mean, value, right.Mean)) / total;
     }
 
-    /// <summary>The mean of the observations between two fractions, of which the first is the lower.</summary>
+    /// <summary>Estimates the mean of a t-digest's observations between a lower and an upper quantile.</summary>
     public static double TrimmedMean(this TDigestView digest, double lowFraction, double highFraction)
     {
         var centroids = digest.Centroids;
@@ -129,9 +129,7 @@ public static class TDigestEstimates
         return weight == 0 ? digest.Quantile(lowFraction) : sum / weight;
     }
 
-    /// <summary>
-    /// The rank distance on either side of a centroid's mean within which no interpolation happens: 0.5 for a single observation, otherwise 0.
-    /// </summary>
+    /// <summary>How far on either side of a t-digest centroid's middle rank its mean counts as exact and is not interpolated: 0.5 if the centroid has a single observation, otherwise 0.</summary>
     private static double ExactHalf(Centroid centroid) => centroid.Weight == 1 ? 0.5 : 0;
 
     /// <summary>
@@ -145,7 +143,7 @@ public static class TDigestEstimates
         ? weight * (value - from) / (to - from)
         : weight * (((value / 2) - (from / 2)) / ((to / 2) - (from / 2)));
 
-    /// <summary>The length of the prefix for which a condition holds, by binary search.</summary>
+    /// <summary>Counts by binary search how many leading centroids satisfy a condition.</summary>
     private static int CountWhile(ReadOnlySpan<Centroid> centroids, double bound, Func<Centroid, double, bool> holds)
     {
         var (low, high) = (0, centroids.Length);

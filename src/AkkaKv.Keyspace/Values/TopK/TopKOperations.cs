@@ -27,7 +27,7 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
             throw new InvalidDataException("the buckets or the heap of a top-k list do not match its dimensions");
         }
 
-        // The item lengths in the saved heap are ignored, because Redis saves an item only up to its first zero byte.
+        // Ignore the item lengths stored in the RDB file's top-k heap, because Redis saves an item's text only up to its first zero byte.
         var lengths = new int[k];
         var text = TakeItems(fields, lengths);
         var list = TopKEditor.Create(database, key, (int)k, (int)width, (int)depth, decay, text.Length);
@@ -42,7 +42,7 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
 
     internal override void Digest(Entry entry, ref ValueDigest digest)
     {
-        // The items' offsets in the text buffer are not part of the digest.
+        // Leave the top-k items' offsets in the text buffer out of the value's digest, because they only reflect the memory layout.
         var list = new TopKView(entry);
         var head = list.Head with { TextEnd = 0 };
         digest.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<TopKHeader>(in head)));
@@ -93,7 +93,7 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
         }
     }
 
-    /// <summary>Returns the concatenated items, and fills in their lengths.</summary>
+    /// <summary>Reads the items of a top-k list from RDB fields. Returns their concatenated bytes, and stores each item's length in <paramref name="lengths"/>.</summary>
     private static ReadOnlySpan<byte> TakeItems(ModuleFields fields, int[] lengths)
     {
         var text = new List<byte>();

@@ -71,7 +71,7 @@ internal sealed class ModuleFields(int version)
     /// <summary>Whether all saved fields of the module value have been read.</summary>
     public bool IsEmpty => _unread.IsEmpty && _fullChunks.Count == 0 && _lastLength == 0;
 
-    /// <summary>Adds a field that was read: a number, the bits of a floating-point number, or a string.</summary>
+    /// <summary>Appends one field of a module value as read from an RDB file: an integer, the bits of a floating-point number, or a string.</summary>
     public void Add(ModuleFieldKind kind, ulong bits, ReadOnlySpan<byte> text)
     {
         if (_lastChunk.Length - _lastLength < HeadBytesMax + text.Length)

@@ -105,7 +105,7 @@ internal sealed class VectorRangeCondition(MatchContext context, VectorRangeNode
     }
 }
 
-/// <summary>The condition for INKEYS. It works only after planning, so it must be part of the outermost conjunction.</summary>
+/// <summary>The query condition for INKEYS. Its set of documents is built only during query planning, so the condition must be a direct operand of the query's outermost AND.</summary>
 internal sealed class KeysCondition(MatchContext context, KeysNode node) : Condition(context, weight: 0)
 {
     private DocumentSet _documents = new();

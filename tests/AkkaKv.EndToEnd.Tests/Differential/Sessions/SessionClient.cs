@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 /// <param name="IsDocumented">Whether docs/compatibility.md allows the difference. The session still ends, because the data may differ from then on.</param>
 internal sealed record SessionDifference(string Kind, string Text, bool IsDocumented = false);
 
-/// <summary>One client with its two connections: it notes what the single server sends, and expects the same from the router.</summary>
+/// <summary>One test client, connected to both a standalone reference server and the router. It records what the reference server sends, and expects the same from the router.</summary>
 internal sealed class SessionClient(int number, SessionSide single, SessionSide router, SessionOptions options) : IDisposable
 {
     private readonly Queue<(Request? Request, RequestTreatment Treatment, RespFrame Reply)> _replies = [];
@@ -19,7 +19,7 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
 
     public ExpectedPushes Pushes { get; } = new(options);
 
-    /// <summary>Whether the single server has yet to answer a blocking command.</summary>
+    /// <summary>Whether the standalone reference server has yet to answer this client's blocking command.</summary>
     public bool IsBlocked { get; set; }
 
     /// <summary>The reply or push that the router has not sent yet; null if none. Pushes may be lost when a connection closes.</summary>
@@ -30,7 +30,7 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
             ? Difference("no push", "a push", push, "nothing") with { IsDocumented = options.Disturbance == ClusterDisturbance.Crashes }
         : null;
 
-    /// <summary>Reads from the single server, and returns the first reply.</summary>
+    /// <summary>Reads what the standalone reference server has sent, records it as the expected output, and returns the first reply.</summary>
     /// <param name="request">The request of this client that is being answered, if any.</param>
     /// <param name="treatment">How the router treats the request being answered.</param>
     public RespFrame? ReadSingle(Request? request = null, RequestTreatment treatment = RequestTreatment.Compared)
@@ -60,7 +60,7 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
         AtRouter.Dispose();
     }
 
-    /// <summary>Reads from the router, and returns the first difference.</summary>
+    /// <summary>Reads the router's replies, and returns the first difference from what the standalone reference server sent; null if there is none.</summary>
     public SessionDifference? ReadRouter()
     {
         if (AtRouter.Take().Select(Compare).FirstOrDefault(difference => difference is not null) is { } difference)

@@ -15,14 +15,12 @@ internal enum ConnectionEnding
     ProtocolError,
 }
 
-/// <summary>Requests that stay together when a session is shortened.</summary>
-/// <param name="Requests">The step's requests. In a CLIENT command, <c>@2</c> stands for the latest id of client 2.</param>
+/// <summary>A group of requests in a generated test session. When a failing session is minimised, the group is kept or dropped as a whole.</summary>
+/// <param name="Requests">The requests to send. In a CLIENT command, the placeholder <c>@2</c> stands for the current client id of test client number 2.</param>
 /// <param name="Ending">What the client does with its connection after the requests.</param>
 internal sealed record SessionStep(IReadOnlyList<Request> Requests, ConnectionEnding Ending = ConnectionEnding.None)
 {
-    /// <summary>
-    /// The number of the pipeline ("turn") that the step belongs to. The next pipeline is sent only when all effects of this one are complete.
-    /// </summary>
+    /// <summary>The number of the pipeline in which these requests are sent. The test sends the next pipeline only when all effects of this one are complete.</summary>
     public int Turn { get; init; }
 
     /// <summary>The number of the client that sends the step's requests. It connects if it has no connection.</summary>
@@ -31,7 +29,7 @@ internal sealed record SessionStep(IReadOnlyList<Request> Requests, ConnectionEn
     /// <summary>Whether the step needs a pipeline of its own, because in a real Redis it would race with the requests around it.</summary>
     public bool IsAlone { get; init; }
 
-    /// <summary>A step of requests whose arguments are divided by blanks.</summary>
+    /// <summary>Creates a test session step from request lines whose arguments are separated by spaces.</summary>
     public static SessionStep Of(params string[] lines) => new([.. lines.Select(line => Request.Of(line.Split(' ')))]);
 
     public static SessionStep Alone(params string[] lines) => Of(lines) with { IsAlone = true };

@@ -5,10 +5,7 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>
-/// Fuzzes RESTORE payloads of vector sets. Each is refused without side effects, or gives a set that can be searched, changed and emptied, and whose dump is
-/// accepted after every change.
-/// </summary>
+/// <summary>Fuzzes RESTORE payloads of vector sets. A payload must either be rejected without side effects, or produce a set that can be searched, changed and emptied. After every change, a dump of that set must be restorable.</summary>
 internal sealed class VectorSetTarget : IFuzzTarget
 {
     public const string TargetName = "vectorset";

@@ -6,10 +6,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>The messages that other processes may send, by serializer and manifest, and an actor system that knows all serializers.</summary>
+/// <summary>Fuzzing support: the serializer and manifest of every message type that another process may send, and an actor system with all serializers registered.</summary>
 internal static class WireMessages
 {
-    /// <summary>The number of the serializer of administrative messages.</summary>
+    /// <summary>The Akka serializer id of Hyperion, which serializes the administrative messages.</summary>
     public const int Hyperion = -5;
 
     private const string Settings =
@@ -30,7 +30,7 @@ internal static class WireMessages
         }
         """;
 
-    /// <summary>The serializer and manifest of each message layout. The first byte of an input chooses one.</summary>
+    /// <summary>The Akka serializer id and manifest of each message format to fuzz. The first byte of a fuzz input selects the format.</summary>
     public static readonly IReadOnlyList<(int Serializer, string Manifest)> Layouts =
     [
         (7001, "node-announcement/1"), (7001, "data-node-status/1"), (7001, "master-changed/1"),

@@ -14,7 +14,7 @@ internal sealed class TopologyWatch(SoakTestCluster topology, RunClock clock, Ti
     private long _calmAtUs = -1;
     private string _shown = "";
 
-    /// <summary>The last process seen as the stable master; at first, the one that starts as master.</summary>
+    /// <summary>The data node most recently observed as the stable master. Before the first observation, the node that was started as master.</summary>
     public NodeProcess Master
     {
         get
@@ -29,7 +29,7 @@ internal sealed class TopologyWatch(SoakTestCluster topology, RunClock clock, Ti
     /// <summary>When the topology was last seen stable, in microseconds of the run's clock; negative for never.</summary>
     public long CalmAtUs => Interlocked.Read(ref _calmAtUs);
 
-    /// <summary>All master terms so far.</summary>
+    /// <summary>The periods observed so far in which one node was the master.</summary>
     public IReadOnlyList<ObservedMasterTerm> Terms()
     {
         lock (_gate)

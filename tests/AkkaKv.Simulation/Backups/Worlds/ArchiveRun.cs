@@ -44,7 +44,7 @@ internal abstract class ArchiveRun(ClusterSimulation source, BackupPlan plan, Da
     /// <summary>Runs until the archive has the source's present data.</summary>
     protected abstract void StoreFinalData();
 
-    /// <summary>Draws the Unix times to which the archive must be restorable.</summary>
+    /// <summary>Picks random Unix times to which the backup archive must be restorable.</summary>
     protected abstract IEnumerable<long> DrawTimes(IReadOnlyList<RestorableRange> listed);
 
     /// <summary>Starts a verification of the archive, unless one is running. The next archive writer may start meanwhile.</summary>
@@ -129,7 +129,7 @@ internal abstract class ArchiveRun(ClusterSimulation source, BackupPlan plan, Da
             throw new InvariantViolation("point in time", $"{what} does not say that writes are missing");
         }
 
-        // A flush gets its timestamp from its master's clock. If that clock has jumped, only the restore point before the flush is certain.
+        // A FLUSHALL or FLUSHDB is timestamped by its master's clock. If a clock has jumped, a restore that stops before the flush is only known to be complete up to the preceding restore point.
         var completeUntilMs = Warns("were moving") ? 0 : report.EndsBeforeFlush && Source.Counts.ContainsKey("date-jump")
             ? FindPointBefore(report.TimeMs.Value)
             : timeMs;

@@ -12,9 +12,7 @@ internal sealed record BackupPlan
 
     private const double Share = 0.2;
 
-    /// <summary>
-    /// Separates the backup plan's random numbers from the simulation's own, so that a simulation without a backup tool does not depend on them.
-    /// </summary>
+    /// <summary>A constant that gives the backup plan its own random number sequence, so that drawing a plan does not affect simulations that run no backup tool.</summary>
     private const ulong Stream = 0xBAC0_0000_0000_0000;
 
     public required string Job { get; init; }

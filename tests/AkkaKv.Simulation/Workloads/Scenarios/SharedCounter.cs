@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>A counter that several clients read and increment, by INCR or by WATCH and EXEC. Each value is given once, and values grow in real time.</summary>
+/// <summary>A counter that several clients read and increment, by INCR or by WATCH and EXEC. Checks that no two increments return the same value, and that a later request never sees a smaller value.</summary>
 internal sealed class SharedCounter(WorkloadContext context, SimulationRandom random) : ICheckedKeys
 {
     private const int Clients = 3;
@@ -14,7 +14,7 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
     /// <summary>The highest value that a client has seen and that cannot have been lost.</summary>
     private ObservedValue? _highest;
 
-    /// <summary>The counter's upper bound: the number of increments that were sent and not refused.</summary>
+    /// <summary>The highest value that the counter can have: the number of increments that were sent and not refused.</summary>
     private long _valueMax;
 
     public IReadOnlyList<string> Keys => [_key];
@@ -58,7 +58,7 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
                 return;
             }
 
-            // A WATCH that is left over would fail a later transaction.
+            // Disconnect to clear the unused WATCH, which could otherwise abort a later transaction.
             if (answers.Length > 1)
             {
                 client.Disconnect();

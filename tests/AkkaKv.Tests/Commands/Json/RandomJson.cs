@@ -16,7 +16,7 @@ internal sealed record JsonModelLocation(JsonNode? Value, JsonModelLocation? Par
 
     public IEnumerable<JsonModelLocation> WithDescendants => Children.SelectMany(child => child.WithDescendants).Prepend(this);
 
-    /// <summary>A key that sorts locations in the order of the document's text.</summary>
+    /// <summary>A sort key that orders locations in a JSON document as they appear in its text.</summary>
     public string Address => Parent is null ? "" : $"{Parent.Address}{Index:D4}/";
 
     public JsonValueKind Kind => Value?.GetValueKind() ?? JsonValueKind.Null;
@@ -29,7 +29,7 @@ internal sealed record JsonModelLocation(JsonNode? Value, JsonModelLocation? Par
 /// <summary>A JSON path's text, with a simple reference implementation of what it selects.</summary>
 internal sealed record ModelPath(string Text, Func<JsonModelLocation, IEnumerable<JsonModelLocation>> Select);
 
-/// <summary>Draws documents and paths from few names and values, so that paths often match.</summary>
+/// <summary>Generates random JSON documents and paths from a small set of names and values, so that the paths often match.</summary>
 internal sealed class RandomJson(int seed)
 {
     private static readonly string[] Names = ["a", "b", "c", "d e"];

@@ -21,7 +21,7 @@ internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
     /// <summary>Whether the peer has closed its sending side.</summary>
     public bool HasEnded { get; set; }
 
-    /// <summary>The peer does not read, so what the router sends counts as unsent.</summary>
+    /// <summary>Whether the test simulates a peer that does not read. Everything that the router sends then counts as unsent.</summary>
     public bool IsStalled { get; set; }
 
     /// <summary>The managed memory that the router allocated while processing this socket's input.</summary>
@@ -55,7 +55,7 @@ internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
         _hasNews |= !bytes.IsEmpty;
     }
 
-    /// <summary>Gives the router its next event; false if there is none.</summary>
+    /// <summary>Delivers the fake socket's pending input, or its end of input, to the router. Returns false if there was nothing to deliver.</summary>
     public bool Deliver()
     {
         if (IsClosedByRouter || _isPaused || _isEndReported || !(_hasNews || HasEnded))

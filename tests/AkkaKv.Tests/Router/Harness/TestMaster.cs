@@ -57,7 +57,7 @@ internal sealed class TestMaster : IDisposable
         _links.Clear();
     }
 
-    /// <summary>Stops the master, and ends only the connections that owe replies: a killed process does not close all its sockets at once.</summary>
+    /// <summary>Freezes the fake master, and closes only the connections that have requests in flight. This mimics a killed process, whose sockets do not all close at once.</summary>
     public void BeginToDie()
     {
         IsFrozen = true;

@@ -48,7 +48,7 @@ public sealed class MatchingTests
         int steps = 0;
         Query query = store.Parse("*=>[KNN 1 @v $v EF_RUNTIME 370]", Blob(0, 0));
 
-        // Vectors not yet linked into the graph are compared first; adding this many makes that take several steps.
+        // A search first scans the vectors that are not yet in the HNSW graph. Add enough of them that the search yields several times during that scan.
         for (int n = 0; n < 2000; n++)
         {
             store.SetHash($"far{n}", "v", Blob(1000, n));

@@ -100,7 +100,7 @@ internal sealed class SentinelGroupSimulation
         }
     }
 
-    /// <summary>A data node tells every sentinel its state, with its link to its master up if it has one.</summary>
+    /// <summary>Makes a fake data node push its status to every reachable sentinel. A replica reports its replication link as up.</summary>
     public void Tell(FakeInstance instance)
     {
         HostPort? master = instance.MasterPort == 0 ? null : Instance(instance.MasterPort)!.Address;
@@ -136,7 +136,7 @@ internal sealed class SentinelGroupSimulation
         }
     }
 
-    /// <summary>Crashes the sentinel (or whichever, for <c>*</c>) at the moment when it logs a line that starts with the text.</summary>
+    /// <summary>Makes the named sentinel crash when it logs a line that starts with the given text. The name <c>*</c> matches any sentinel.</summary>
     public void CrashOn(string sentinel, string text) => _crashOn.Add((sentinel, text));
 
     public void Log(string sentinel, string line)

@@ -10,7 +10,7 @@ internal sealed class BucketSizeHistogram
     private long _count;
     private long _elements;
 
-    /// <summary>Counts one bucket of the given size.</summary>
+    /// <summary>Adds one hash table bucket with the given number of elements to the histogram.</summary>
     public void Add(int elements)
     {
         _buckets[elements] = _buckets.GetValueOrDefault(elements) + 1;
