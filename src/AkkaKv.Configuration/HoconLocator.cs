@@ -32,7 +32,7 @@ internal sealed class HoconLocator
     /// <param name="text">The HOCON text.</param>
     /// <param name="found">Called with each key's path and 1-based line. A path given twice is reported twice.</param>
     /// <param name="include">Called for each include, with the path of the including object and the name of the included file.</param>
-    /// <returns>The unquoted values that run into a comment without a space, as in <c>abc#def</c>.</returns>
+    /// <returns>The path and line of each unquoted value that is cut short by a comment with no space before it, as in <c>abc#def</c>.</returns>
     public static IReadOnlyList<(string Path, int Line)> Locate(string text, Action<string, int> found, Action<string, string> include)
     {
         var locator = new HoconLocator(text, found, include);

@@ -4,10 +4,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>
-/// Like <see cref="KeyPrefetch"/>, for the elements of one large hash, set or sorted set: prefetches the elements of the next commands together. Add the
-/// elements, then load. It never affects results.
-/// </summary>
+/// <summary>Like <see cref="KeyPrefetch"/>, but for the elements of one large hash, set or sorted set: loads the elements that the next commands will use into the CPU cache together. Call <c>TryAdd</c> for each element, then <c>Load</c>. Prefetching never affects results.</summary>
 public sealed unsafe class ElementPrefetch
 {
     /// <summary>The most elements that are worth prefetching together.</summary>
@@ -31,9 +28,7 @@ public sealed unsafe class ElementPrefetch
         return table != null && table->Count >= ElementsWorthLoading;
     }
 
-    /// <summary>
-    /// Prefetches the bucket of an element, which need not exist. Returns false and does nothing if <see cref="ElementsMax"/> were already added.
-    /// </summary>
+    /// <summary>Adds a collection element, which need not exist, to the prefetch batch and prefetches its hash bucket. Returns false and does nothing if the batch already has <see cref="ElementsMax"/> elements.</summary>
     public bool TryAdd(Database database, Entry entry, ReadOnlySpan<byte> element)
     {
         if (_count == _hashes.Length)
@@ -48,7 +43,7 @@ public sealed unsafe class ElementPrefetch
         return true;
     }
 
-    /// <summary>Prefetches the elements that were added to this batch, and empties the batch.</summary>
+    /// <summary>Prefetches the collection elements that were added to this prefetch batch into the CPU cache, and empties the batch.</summary>
     public void Load(Database database, Entry entry)
     {
         TableOf(database, entry).PrefetchElements(_hashes.AsSpan(0, _count));

@@ -37,7 +37,7 @@ internal sealed class StaleAddressCache(HostLookups lookups, TimeSpan patience)
 
         try
         {
-            // The lookup continues after the wait, so that a slow name server still corrects the cached addresses.
+            // The DNS lookup keeps running after this wait times out, so that a slow name server's answer still updates the cached addresses.
             return await LearnAsync(host, CancellationToken.None).WaitAsync(patience, CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception e) when (e is TimeoutException || (e is ConnectException failure && !IsDenial(failure)))

@@ -17,7 +17,7 @@ public sealed class SystemSocket : ConnectedSocket
     private readonly TlsSession? _clientTls;
     private readonly TlsContext? _serverTls;
 
-    /// <summary>.NET polls a socket from its first asynchronous operation on. Polling it on our own threads too would only cost time.</summary>
+    /// <summary>Whether .NET already polls this socket, as it does from the socket's first asynchronous operation on. Polling it on our own threads as well would only waste time.</summary>
     private readonly bool _isWatched;
 
     private SystemSocket(Socket socket, TlsSession? clientTls, TlsContext? serverTls, bool isWatched) =>
@@ -86,7 +86,7 @@ public sealed class SystemSocket : ConnectedSocket
     /// <summary>Takes over a socket that has connected asynchronously, and its TLS session if it has one.</summary>
     public static SystemSocket Outgoing(Socket socket, TlsSession? tls) => new(socket, tls, null, isWatched: true);
 
-    /// <summary>Takes over a socket that has connected by a blocking call, so that the threads of accepted sockets can serve it.</summary>
+    /// <summary>Wraps an outgoing socket that was connected by a blocking call. Such a socket can be served by the same I/O threads as accepted sockets.</summary>
     internal static SystemSocket Unwatched(Socket socket) => new(socket, null, null, isWatched: false);
 
     /// <summary>An outgoing connection as a stream, for callers that use no <see cref="TcpConnection"/>. This object still owns the socket.</summary>
@@ -135,7 +135,7 @@ public sealed class SystemSocket : ConnectedSocket
         }
         catch (Exception e) when (HasEnded(e))
         {
-            // The socket has failed or is closed, so there is no more output to hold back.
+            // Ignore the error: the socket has failed or is closed, so it has no output left for TCP_CORK to delay.
         }
     }
 

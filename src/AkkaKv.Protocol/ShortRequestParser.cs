@@ -14,7 +14,7 @@ internal static class ShortRequestParser
 
     private const uint LineEnd = '\r' | ('\n' << 8);
 
-    /// <summary>The size in bytes of an empty RESP argument, which is also the size of a length header with three digits.</summary>
+    /// <summary>The size in bytes of the longest RESP length header that the fast parser accepts (three digits). An empty RESP argument has the same size.</summary>
     private const int HeaderBytesMax = 6;
 
     /// <summary>

@@ -15,7 +15,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
 {
     private const long RetryMs = 500;
 
-    /// <summary>A replica is not dropped for a shorter stall than this, however much memory its snapshot retains.</summary>
+    /// <summary>A replica that stalls during a full resynchronisation gets at least this long before it is dropped, however much memory its snapshot retains.</summary>
     private const long KeptGraceMs = 1_000;
 
     private readonly List<WaitingReplica> _waiting = [];
@@ -54,7 +54,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         }
     }
 
-    /// <summary>Records that a replica is ready for the next piece of the snapshot.</summary>
+    /// <summary>Records that a replica is ready for the next chunk of the snapshot.</summary>
     public void Ready(long now, long replica, List<FullSyncEffect> outbox)
     {
         if (_taking.Find(taking => taking.Replica == replica) is not { } ready)
@@ -66,7 +66,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         Advance(now, outbox);
     }
 
-    /// <summary>Records that a piece of the snapshot was written and handed to the replicas.</summary>
+    /// <summary>Records that a chunk of the snapshot was written and handed to the replicas. After the last chunk, the next snapshot may begin.</summary>
     public void Written(long now, bool isLast, List<FullSyncEffect> outbox)
     {
         if (!isLast)
@@ -117,7 +117,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         outbox.Add(new FullSyncEffect.DisconnectReplica(slow.Replica, reason));
     }
 
-    /// <summary>Writes the snapshot's next piece if all replicas are ready for it. If no replica is left, abandons the snapshot and begins the next.</summary>
+    /// <summary>Writes the next chunk of the snapshot once all replicas that receive it are ready. If all of them have gone, abandons the snapshot and starts the next one when it is due.</summary>
     private void Advance(long now, List<FullSyncEffect> outbox)
     {
         if (_isRunning && _taking.Count == 0)
@@ -181,7 +181,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
 
         public bool IsReady { get; set; }
 
-        /// <summary>When the replica got its latest snapshot piece, or when its snapshot began.</summary>
+        /// <summary>When the replica was last handed a chunk of the snapshot; before the first chunk, when the snapshot began.</summary>
         public long BusySince { get; set; } = now;
     }
 }

@@ -15,10 +15,10 @@ public sealed class RenamedCommandNames : IEquatable<RenamedCommandNames>
     /// <summary>The command names of instances that have renamed no command.</summary>
     public static RenamedCommandNames Usual { get; } = new();
 
-    /// <summary>The renamed commands, by their usual names in order.</summary>
+    /// <summary>The renamed commands as pairs of original name and new name, sorted by original name.</summary>
     public IEnumerable<KeyValuePair<string, string>> Renamed => _names;
 
-    /// <summary>The name of a command at the watched instances.</summary>
+    /// <summary>Returns the name under which the monitored servers know a command, which differs from the original if they have renamed it.</summary>
     public string Of(string command) => _names.Count == 0 ? command : _names.GetValueOrDefault(command, command);
 
     /// <summary>A copy with one command renamed. Renaming a command to itself restores its usual name.</summary>

@@ -8,13 +8,10 @@ public static class FormerSettingPaths
     /// <summary>All setting paths that only earlier releases used.</summary>
     public static IEnumerable<string> All => Moved.Keys;
 
-    /// <summary>Today's path of a setting.</summary>
+    /// <summary>Maps a setting's path from an earlier release to its current path; any other path is returned unchanged.</summary>
     public static string Resolve(string path) => Moved.GetValueOrDefault(path, path);
 
-    /// <summary>
-    /// Moves a setting saved by CONFIG REWRITE from its former path to its current one. The current path defaults to an empty text in reference.conf, so a
-    /// fingerprint of "no value" is converted too.
-    /// </summary>
+    /// <summary>Moves a setting saved by CONFIG REWRITE from its former path to its current one. If the setting was saved while the configuration had no value for it, its fingerprint is changed to that of an empty string, the new path's default in reference.conf.</summary>
     internal static RewrittenSetting Resolve(RewrittenSetting setting) => Moved.TryGetValue(setting.Path, out var path)
         ? new RewrittenSetting(
             path, setting.Text, setting.InsteadOf == RewrittenSettings.FingerprintOf(null) ? RewrittenSettings.FingerprintOf("") : setting.InsteadOf)

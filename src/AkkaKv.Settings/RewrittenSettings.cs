@@ -9,7 +9,7 @@ namespace AkkaKv.Settings;
 /// <summary>One setting saved by CONFIG REWRITE.</summary>
 /// <param name="Path">The setting's full path.</param>
 /// <param name="Text">The setting's saved value; null: the value that the configuration declares was removed.</param>
-/// <param name="InsteadOf">The <see cref="RewrittenSettings.FingerprintOf"/> of the configured value at the time of the rewrite.</param>
+/// <param name="InsteadOf">A fingerprint (<see cref="RewrittenSettings.FingerprintOf"/>) of the value that the configuration had for this setting when CONFIG REWRITE ran.</param>
 public sealed record RewrittenSetting(string Path, string? Text, string InsteadOf);
 
 /// <summary>
@@ -53,7 +53,7 @@ public sealed class RewrittenSettings(IDisk disk, string directory)
         }
     }
 
-    /// <summary>Replaces the file durably; nothing is written if it is unchanged.</summary>
+    /// <summary>Durably replaces the file of settings saved by CONFIG REWRITE. Writes nothing if the content is unchanged.</summary>
     /// <exception cref="IOException">The file of saved settings could not be written; the old file is still there.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not write the file of saved settings.</exception>
     public void Write(IReadOnlyList<RewrittenSetting> settings)

@@ -12,7 +12,7 @@ public sealed record RouterSettings
     /// <summary>The host announced to other nodes.</summary>
     public string ReachableHost => ListenAddress.FirstHost(Host);
 
-    /// <summary>Port to listen on; 0 lets the system choose, or, with a <see cref="TlsPort"/>, there is none.</summary>
+    /// <summary>The router's plaintext port. 0 turns it off if <see cref="TlsPort"/> is set, and otherwise lets the system choose a port.</summary>
     public required int Port { get; init; }
 
     /// <summary>Port to listen on with TLS; 0: none.</summary>

@@ -109,8 +109,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
         var props = Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router, settings, rejoin ?? new RejoinState()));
 
-        // A sentinel gets a message from every node every second, so its node actor runs on the socket's thread. A node with a keyspace does not, because
-        // client requests would occupy that thread.
+        // A sentinel gets a message from every node every second, so its node actor runs directly on the socket's thread. That is not done on a data node, where client requests would keep that thread busy.
         return keyspace.IsNobody() && !sentinel.IsNobody() ? props.WithDispatcher(ActorSystemConfiguration.SentinelDispatcher) : props;
     }
 
@@ -258,10 +257,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         }
     }
 
-    /// <summary>
-    /// Pub/sub messages published at this node's own master already arrive by replication. This node announces itself again, so that its master stops sending a
-    /// second copy over the cluster connection.
-    /// </summary>
+    /// <summary>Routes a published pub/sub message. If it comes from this node's own master, it is a duplicate of one that arrives by replication; this node then announces itself again, so that the master stops sending it such copies.</summary>
     private void OnPublished(MessagePublished message)
     {
         if (IsFromThisNode)

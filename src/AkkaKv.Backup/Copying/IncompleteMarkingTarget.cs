@@ -7,7 +7,7 @@ namespace AkkaKv.Backup.Copying;
 /// <summary>Marks the target as incomplete before any slots are cleared, so that a later promotion of the target can detect an interrupted rebuild.</summary>
 internal sealed class IncompleteMarkingTarget(ClusterTarget target, JobProgress progress) : IReplayTarget
 {
-    /// <summary>How many times slots were cleared on the target.</summary>
+    /// <summary>How many times the copy has deleted the keys of a set of hash slots on the target cluster.</summary>
     public long Clears { get; private set; }
 
     public bool IsFull => target.IsFull;

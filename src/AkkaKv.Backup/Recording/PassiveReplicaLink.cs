@@ -28,7 +28,7 @@ internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection con
 
     public string ReplicationId { get; private set; } = "";
 
-    /// <summary>The offset of the snapshot that follows; null: the master continues the stream.</summary>
+    /// <summary>The replication offset of the snapshot that the master is about to send; null if the master accepted a partial resynchronisation.</summary>
     public long? SnapshotOffset { get; private set; }
 
     /// <summary>The snapshot's size, estimated from the master's memory use; 0: unknown.</summary>
@@ -74,7 +74,7 @@ internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection con
         }
     }
 
-    /// <summary>Passes the RDB bytes on in pieces, and returns their number.</summary>
+    /// <summary>Receives the master's RDB snapshot and passes it to the callback in chunks. Returns the snapshot's size in bytes.</summary>
     public async Task<long> ReadSnapshotAsync(Func<ReadOnlyMemory<byte>, ValueTask> write, CancellationToken stop)
     {
         var payload = await ReadLineAsync(stop) switch
@@ -103,14 +103,13 @@ internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection con
         return payload.Read;
     }
 
-    /// <summary>An idle or paused master may send nothing for long, so from now on only checkpoints reveal a dead link.</summary>
+    /// <summary>Starts receiving the replication stream, and turns off the read timeout because an idle or paused master may send nothing for a long time. From now on, only checkpoint requests reveal a dead connection.</summary>
     public void BeginStream()
     {
         _isStreaming = true;
         connection.SilenceMaxMs = long.MaxValue;
 
-        // Report version 7.2.0, because Valkey's CLUSTER SETSLOT waits for every replica of version 8 or later. Adding ACK to the REPLCONF suppresses the
-        // master's reply, which would end the replication link.
+        // Report version 7.2.0, because Valkey's CLUSTER SETSLOT waits for every replica of version 8 or later. Append ACK so that the master does not reply to the REPLCONF, because a reply would break the replication connection.
         if (_knowsVersions)
         {
             connection.Send("REPLCONF", "version", "7.2.0", "ACK", "0");

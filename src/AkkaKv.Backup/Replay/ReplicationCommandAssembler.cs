@@ -13,7 +13,7 @@ internal sealed class ReplicationCommandAssembler
 
     public bool IsInsideCommand => _start < _end;
 
-    /// <summary>Returns the commands that these bytes complete. They are valid until the next call.</summary>
+    /// <summary>Appends bytes of the replication stream and returns the commands that are now complete. The commands are valid until the next call.</summary>
     /// <exception cref="InvalidDataException">The bytes are not RESP.</exception>
     public RequestBatch Parse(ReadOnlySpan<byte> bytes)
     {

@@ -24,7 +24,7 @@ internal static class ReplicationCommandClassifier
     /// <summary>Whether a command writes keys. PFCOUNT counts, because it is propagated when it has stored its result in the value.</summary>
     public static bool WritesKeys(CommandRow row) => row.Keys.Count > 0 && (row.Has(CommandFlags.Write) || row.Name == "pfcount");
 
-    /// <summary>For a command that treats each key by itself, the number of arguments per key; otherwise 0.</summary>
+    /// <summary>For a multi-key command that can be split by key, such as DEL or MSET, the number of arguments per key; 0 for other commands.</summary>
     public static int ArgumentsPerKey(CommandRow row) => row.Name switch
     {
         "del" or "unlink" => 1,
@@ -65,10 +65,7 @@ internal static class ReplicationCommandClassifier
     public static int PayloadWithoutChecksum(CommandRow row, in Arguments command) =>
         row.Name is "restore" or "restore-asking" && command[3] is [.., 0, 0, 0, 0, 0, 0, 0, 0] ? 3 : 0;
 
-    /// <summary>
-    /// The argument position of JUSTID in an XCLAIM that has it before FORCE, as only the slot migrations of Redis and Valkey write it; otherwise 0. Those
-    /// servers then drop the pending id of a deleted entry, which AkkaKv does only without JUSTID.
-    /// </summary>
+    /// <summary>Detects an XCLAIM with JUSTID before FORCE, which only the slot migrations of Redis and Valkey send, and returns the argument position of JUSTID; otherwise 0. For such a command those servers remove a deleted entry from the pending list, which AkkaKv does only if JUSTID is absent.</summary>
     public static int ForeignJustId(CommandRow row, in Arguments command) =>
         command.Count == 12 && row.Name == "xclaim" && command[10].SequenceEqual("JUSTID"u8) ? 10 : 0;
 

@@ -7,7 +7,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>An AkkaKv node or cluster as the target of a restore or copy. One batch is filled while the one before it is applied.</summary>
-/// <remarks>Commands must come from a replication stream or a snapshot: conditions such as that of MSETNX are assumed to have held.</remarks>
+/// <remarks>The commands sent to the target must come from a replication stream or a snapshot, because conditional commands such as MSETNX are assumed to have succeeded at the source.</remarks>
 internal sealed class ClusterTarget : IReplayTarget, IDisposable
 {
     private const long IdleCheckIntervalMs = 1_000;
@@ -89,7 +89,7 @@ internal sealed class ClusterTarget : IReplayTarget, IDisposable
     /// <summary>Removes the keys that match a pattern in the given slots, in one database or all.</summary>
     public Task ClearMatchingAsync(byte[] glob, SlotSet slots, int? database, CancellationToken stop) => RemoveAsync(slots, database, glob, stop);
 
-    /// <summary>Executes a command on every shard. A refusal is thrown at once, and the target stays usable.</summary>
+    /// <summary>Executes a command on every shard of the target. If a shard refuses it, throws immediately; the target can still be used afterwards.</summary>
     public async Task BroadcastAsync(OwnedArguments command, CancellationToken stop)
     {
         await DrainAsync(stop);
@@ -147,7 +147,7 @@ internal sealed class ClusterTarget : IReplayTarget, IDisposable
         return _sender.TakeLost();
     }
 
-    /// <summary>Sets <see cref="UnfinishedJobMarker.IsComplete"/>. Any data loss on the target resets the flag.</summary>
+    /// <summary>Records on the target cluster whether it holds a complete copy of the data (<see cref="UnfinishedJobMarker.IsComplete"/>). Any data loss on the target resets the flag.</summary>
     public async Task SetCompleteAsync(bool isComplete, CancellationToken stop)
     {
         await DrainAsync(stop);
@@ -155,10 +155,7 @@ internal sealed class ClusterTarget : IReplayTarget, IDisposable
         await _claim.RunEverywhereAsync(_ => new(), stop);
     }
 
-    /// <summary>
-    /// Records on the target the position at which the job is suspended (<see cref="UnfinishedJobMarker.SuspendedAt"/>), unless the target has lost writes
-    /// since the last commit. Any later write clears the position.
-    /// </summary>
+    /// <summary>Stores on the target cluster how far the suspended restore or copy has got (<see cref="UnfinishedJobMarker.SuspendedAt"/>), unless the target has lost writes since the last commit. Any later write clears the stored position.</summary>
     public async Task SuspendAsync(string position, CancellationToken stop)
     {
         _claim.Suspension = (position, (await InspectAsync(stop)).Keys);
@@ -218,8 +215,7 @@ internal sealed class ClusterTarget : IReplayTarget, IDisposable
     {
         await DrainAsync(stop);
 
-        // A flush command is safe only when all hash slots are to be cleared, because a shard may have received other slots by the time the flush runs. A flush
-        // also drops the search indexes.
+        // Use FLUSHALL or FLUSHDB only if all hash slots are to be cleared, because a shard may have received other slots by the time the flush runs. Do not flush if search indexes must be kept, because a flush drops them too.
         var mayFlush = slots.IsAll && glob is null && !(_options.KeepsOtherIndexes && await HasIndexesAsync(stop));
         await new TargetKeyRemover(_masters, _claim, _sender).RunAsync(slots, database, glob, mayFlush, stop);
     }

@@ -6,13 +6,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>
-/// Replaces a command whose keys lie on several shards. Its sources are copied to temporary keys in the destination's slot, where the command itself runs on
-/// them. Those keys exist only within one transaction. A move between lists needs just one element.
-/// </summary>
+/// <summary>Replays a command whose keys are on several shards of the target. The source keys are copied to temporary keys in the destination key's slot, and the command runs on those copies, which exist only within one transaction. For a move between lists, only the moved element is copied.</summary>
 internal sealed class CrossShardCommand
 {
-    /// <summary>A longer timeout for DUMP, which unlike a slow write starts over at each attempt.</summary>
+    /// <summary>The timeout for reading a source key with DUMP. It is longer than usual because a DUMP that times out starts from scratch on each retry, unlike a slow write.</summary>
     private const long ReadSilenceMaxMs = 30_000;
 
     private readonly TargetMasters _masters;
@@ -21,7 +18,7 @@ internal sealed class CrossShardCommand
     private readonly byte[][] _words;
     private readonly int _destinationSlot;
 
-    /// <summary>The positions of the keys outside the destination's slot.</summary>
+    /// <summary>The argument positions of the command's source keys that are in a different hash slot than its destination key.</summary>
     private readonly List<int> _sources;
 
     public CrossShardCommand(TargetMasters masters, CommandBatch batch, int index)
@@ -57,7 +54,7 @@ internal sealed class CrossShardCommand
 
     private bool PushesLeft => !NamesEnds || Ascii.EqualsIgnoreCase(_words[4], "LEFT"u8);
 
-    /// <summary>Sends the reads of the source keys. All earlier writes to the command's keys must have been applied.</summary>
+    /// <summary>Sends the requests that read the source keys of a cross-shard command. All earlier writes to the command's keys must already have been applied.</summary>
     public void SendReads()
     {
         foreach (var key in _sources.Select(position => _words[position]))

@@ -24,7 +24,7 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
 
     public TargetShard OwnerOf(string key) => OwnerOf(KeySlot.Of(Encoding.UTF8.GetBytes(key)));
 
-    /// <summary>Runs a step while connected, and again after each transient failure.</summary>
+    /// <summary>Runs an operation against the target's masters, connecting first if necessary. After a transient failure, reconnects and runs it again.</summary>
     public async Task RetryAsync(Func<Task> step, CancellationToken stop)
     {
         long? firstFailureMs = null;
@@ -62,7 +62,7 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
         }
     }
 
-    /// <summary>Runs a step at all masters at once, and waits for all even if one fails.</summary>
+    /// <summary>Runs an operation on all of the target's masters concurrently, and waits for all of them even if one fails.</summary>
     public Task EachAsync(Func<TargetShard, Task> step) => Task.WhenAll(Shards.Select(step));
 
     /// <summary>
@@ -82,9 +82,7 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
         return marks;
     }
 
-    /// <summary>
-    /// Sends a command to the shards without slots. A shard copies users and settings when its first import begins, so it would otherwise miss a later change.
-    /// </summary>
+    /// <summary>Sends a command to the target's shards that own no slots. Such a shard copies users and settings only when it starts importing its first slots, so it would miss a change made during that import.</summary>
     public async Task SendToEmptyShardsAsync(OwnedArguments command, CancellationToken stop)
     {
         foreach (var master in (await _finder.FindAsync(stop)).Masters.Where(master => Shards.All(shard => shard.Name != master.Shard)))
@@ -104,7 +102,7 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
         }
     }
 
-    /// <summary>Closes the connections to the masters. The next step reconnects.</summary>
+    /// <summary>Closes the connections to the target's masters. The next operation reconnects.</summary>
     public void Dispose()
     {
         foreach (var shard in Shards)

@@ -31,7 +31,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
             var id = (loop.Machine.Random.NextUInt64() >> 12) | (1UL << 52);
             await connection.RequireAsync(["CLIENT", "ROUTED", id.ToString(CultureInfo.InvariantCulture)], stop);
 
-            // Name the connection, because the log and an archive record which client ran a flush.
+            // Name the connection, because the server's log and backups record which client ran a FLUSHALL or FLUSHDB.
             await connection.CallAsync(["CLIENT", "SETNAME", "akkakv-restore-or-copy"], stop);
             return connection;
         }

@@ -15,7 +15,7 @@ public sealed record AccessClockConverter(EvictionPolicy Policy, int DecayMinute
     /// </summary>
     private const long LongestSaveSeconds = 24 * 3600;
 
-    /// <summary>The access clock for a key without usage information.</summary>
+    /// <summary>The initial LRU or LFU value for a key that comes without access information.</summary>
     public uint NewClock => Policy.CountsUses ? LfuCounter.New(NowMs) : AccessClock.At(NowMs);
 
     /// <inheritdoc/>

@@ -11,7 +11,7 @@ namespace AkkaKv.Commands.Execution;
 /// </summary>
 internal sealed class FieldExpiry(CommandEngine engine)
 {
-    /// <summary>The maximum number of fields removed per step, which keeps a step well under a millisecond.</summary>
+    /// <summary>The maximum number of expired hash fields removed at a time, which keeps each removal well under a millisecond.</summary>
     private const int FieldsPerRound = 200;
 
     private readonly KeyBuffer _key = new();

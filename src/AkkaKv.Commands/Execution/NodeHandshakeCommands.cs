@@ -33,9 +33,7 @@ public static class NodeHandshakeCommands
         return isOne ? CommandTable.Default.Find(name) : null;
     }
 
-    /// <summary>
-    /// Finds the command table entry of a command that another node's handshake has sent under its original name, or the entry of its subcommand if it has one.
-    /// </summary>
+    /// <summary>Finds the command table entry for a handshake command that another node has sent under its original name, although it is renamed here. For a command with subcommands, returns the subcommand's entry.</summary>
     internal static CommandRow? FindForCall(ClientSession session, in Arguments request) =>
         Find(session, request) is null ? null : CommandTable.Default.FindForCall(request);
 

@@ -110,7 +110,7 @@ public sealed class WatchedKeys
         {
             if (watched.WasExpired)
             {
-                // Removing an already expired key is not a change, but creating it again is.
+                // For WATCH, deleting a key that had already expired does not count as a change, but creating it again does.
                 watched.WasExpired = false;
                 if (!database.Find(key).Exists)
                 {
@@ -144,7 +144,7 @@ public sealed class WatchedKeys
 
                 if (!watched.WasExpired && !existed && other.Exists && other.IsExpired(nowMs))
                 {
-                    // Swapping a missing key for an expired one is not a change.
+                    // A watched key that was missing before the databases were swapped, and is expired after it, does not count as changed.
                     watched.WasExpired = true;
                     continue;
                 }

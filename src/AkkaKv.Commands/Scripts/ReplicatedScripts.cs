@@ -10,13 +10,13 @@ namespace AkkaKv.Commands.Scripts;
 /// </summary>
 internal sealed class ReplicatedScripts(CommandEngine engine)
 {
-    /// <summary>The limit on replicated EVAL scripts. An application that generates a new script for each call never uses EVALSHA.</summary>
+    /// <summary>Scripts from EVAL are replicated only while the script cache holds at most this many. An application that generates a new script for each call never uses EVALSHA, so it does not need them replicated.</summary>
     private const int OfEvalMax = 1_000;
 
     private readonly CommandRow _load = engine.Table.FindServed("script|load"u8)!;
     private readonly CommandRow _flush = engine.Table.FindServed("script|flush"u8)!;
 
-    /// <summary>Whether the command changes the shard's shared scripts when sent through a router.</summary>
+    /// <summary>Whether the command is SCRIPT LOAD or SCRIPT FLUSH, which change the shard's replicated scripts when they are sent through a router.</summary>
     public bool Has(CommandRow row) => row == _load || row == _flush;
 
     /// <summary>Replicates a script that was loaded or called by SHA-1, if the client needs it to survive a failover.</summary>
@@ -46,7 +46,7 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
         }
     }
 
-    /// <summary>Sends all shared scripts to the replicas.</summary>
+    /// <summary>Sends all Lua scripts that are marked for replication to the replicas again.</summary>
     public void Repeat()
     {
         foreach (CachedScript script in engine.Scripts.Cache.All)
@@ -58,7 +58,7 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
         }
     }
 
-    /// <summary>The sources of all shared scripts, for the target of a slot move, where clients will call them next.</summary>
+    /// <summary>The source code of all replicated Lua scripts. A slot move sends them to the target shard, because clients will call them there next.</summary>
     public IEnumerable<byte[]> GetSources() => engine.Scripts.Cache.All.Where(script => script.IsShared).Select(script => script.Source);
 
     private static bool NeedsSharing(ClientSession by) => by.IsRouted || by.Import is not null || by.Kind == SessionKind.Master;

@@ -8,10 +8,7 @@ namespace AkkaKv.Commands.Table;
 /// <summary>Finds the keys of a request by its command's key specifications.</summary>
 public static class KeyExtraction
 {
-    /// <summary>
-    /// Adds the positions of the keys in <paramref name="request"/>, with the specification that found each. False when a specification does not fit the
-    /// request, so that it is not a valid command.
-    /// </summary>
+    /// <summary>Finds the argument positions of the keys in <paramref name="request"/>, each with the key specification that matched it. Returns false if the request does not fit one of its command's key specifications, which makes it invalid.</summary>
     /// <param name="row">The request's row in the command table.</param>
     /// <param name="request">The request whose keys are to be found.</param>
     /// <param name="keys">Receives the argument positions of the keys.</param>
@@ -20,7 +17,7 @@ public static class KeyExtraction
     {
         if (row.Name == "migrate")
         {
-            // MIGRATE needs its own parser, because a password may also be spelled KEYS.
+            // MIGRATE's keys cannot be found by searching for the keyword KEYS, because the password argument may be that word too.
             return TryFindMigrating(row, request, keys);
         }
 
@@ -33,7 +30,7 @@ public static class KeyExtraction
 
             if (spec.Begin is KeyStartUnknown)
             {
-                // A keyword search cannot find SORT's destination, because a pattern may also be spelled STORE. Keys produced by patterns are not arguments.
+                // SORT's destination cannot be found by searching for the keyword STORE, because a pattern may be that word too. The keys that BY and GET patterns produce are not arguments, so they are not listed.
                 int target = row.Name == "sort" && spec.Flags.StartsWith("OW", StringComparison.Ordinal) ? SortRequest.FindTarget(request) : 0;
                 if (target > 0)
                 {

@@ -26,13 +26,13 @@ public readonly record struct GeoCell(ulong Bits, int Step)
     /// <summary>The lowest sorted set score in the geohash cell.</summary>
     public ulong FirstScore => Bits << (2 * (MaxStep - Step));
 
-    /// <summary>The first score after the cell (exclusive upper bound).</summary>
+    /// <summary>The exclusive upper bound of the sorted set scores in the geohash cell.</summary>
     public ulong EndScore => (Bits + 1) << (2 * (MaxStep - Step));
 
     /// <summary>Computes the geohash cell that contains a point.</summary>
     /// <param name="point">The longitude and latitude to encode.</param>
     /// <param name="step">The precision, in bits per coordinate.</param>
-    /// <param name="latitudeMax">The latitude range is from minus to plus this value.</param>
+    /// <param name="latitudeMax">The greatest latitude of the geohash grid, which covers latitudes from minus this value to plus this value.</param>
     public static GeoCell Of(GeoPoint point, int step, double latitudeMax = LatitudeMax)
     {
         double scale = 1L << step;
@@ -80,7 +80,7 @@ public readonly record struct GeoCell(ulong Bits, int Step)
         return new GeoCell(longitude | latitude, Step);
     }
 
-    /// <summary>Increments or decrements one coordinate. Setting all bits of the other coordinate lets the carry propagate.</summary>
+    /// <summary>Adds 1 to or subtracts 1 from one coordinate of an interleaved geohash. The other coordinate's bits are temporarily set to 1, so that a carry propagates across them.</summary>
     private static ulong Move(ulong own, ulong others, ulong mask, int by) => by switch
     {
         0 => own,

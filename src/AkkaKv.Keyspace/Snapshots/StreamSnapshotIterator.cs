@@ -6,7 +6,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Snapshot iteration over a large stream: its nodes as for a list, its metadata (copied at the start), its groups, then its producers.</summary>
+/// <summary>Iterates over a large stream for a snapshot, in this order: its listpack nodes, its metadata (copied when the iteration starts), its consumer groups, and its idempotent producers.</summary>
 internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
 {
     private const int DeliveriesAtOnce = 64;
@@ -49,7 +49,7 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
             contents.Heap, bit, group => new ConsumerGroupSnapshotIterator(group, contents.Heap, bit, heap));
     }
 
-    /// <summary>Copies a stream node that is about to be changed or freed, if the snapshot has not visited it.</summary>
+    /// <summary>Call before a listpack node of the stream is changed or freed. Copies the node if the snapshot has not saved it yet.</summary>
     public void BeforeChange(StreamBlock node)
     {
         if (!IsUnseen(node.SnapshotMarks))
@@ -158,7 +158,7 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
 
     private void VisitNode<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
     {
-        // If the snapshot has a copy of the stream node, the recorded address may have been freed or reused for another node.
+        // Look for the snapshot's own copy of the stream node first. If there is one, the original's address may have been freed or reused for another node.
         var (id, address) = _nodes[_next++];
         var isCopy = _changed.Remove(address, out var node);
         if (!isCopy)

@@ -44,7 +44,7 @@ public sealed class EncodingLimits
     /// <summary><c>stream-node-max-entries</c>: the most entries of a stream node; 0 for no limit.</summary>
     public long StreamNodeMaxEntries { get; set; } = 100;
 
-    /// <summary>Takes over all limits of <paramref name="other"/>.</summary>
+    /// <summary>Copies all encoding limits from <paramref name="other"/>.</summary>
     public void CopyFrom(EncodingLimits other)
     {
         HashMaxListpackEntries = other.HashMaxListpackEntries;

@@ -13,7 +13,7 @@ internal static unsafe class CosineDistances
 {
     private const float Farthest = 2;
 
-    /// <summary>The distance of two vectors with their <see cref="VectorScale.Range"/>. It is symmetric, and never NaN.</summary>
+    /// <summary>The distance between two stored vectors, each given with its quantization range (<see cref="VectorScale.Range"/>). The result is symmetric and never NaN.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     public static float Between(VectorFormat format, byte* left, float leftRange, byte* right, float rightRange)
     {
@@ -23,7 +23,7 @@ internal static unsafe class CosineDistances
             float dot = Dot((sbyte*)left, (sbyte*)right, format.Dimensions);
             var scale = leftRange / VectorFormat.Q8Max * (rightRange / VectorFormat.Q8Max);
 
-            // Match Redis's floating-point rounding: it rounds once where it uses SIMD instructions, and twice for vectors too short for them.
+            // Round as Redis does: once (fused multiply-add) for vectors long enough for its SIMD code, and twice for shorter ones.
             distance = format.Dimensions >= Vector256<sbyte>.Count ? MathF.FusedMultiplyAdd(-dot, scale, 1) : 1 - (dot * scale);
             distance = distance < 0 ? 0 : distance > Farthest ? Farthest : distance;
         }
@@ -53,7 +53,7 @@ internal static unsafe class CosineDistances
             var x = Vector256.Load(left + index);
             var y = Vector256.Load(right + index);
 
-            // The sum of two products fits 16 bits, because no component is -128.
+            // Adding two products of 8-bit vector components cannot overflow 16 bits, because no component is -128.
             if (Avx2.IsSupported)
             {
                 sums += Avx2.MultiplyAddAdjacent(Avx2.MultiplyAddAdjacent(Avx2.Abs(x), Avx2.Sign(y, x)), Vector256<short>.One);

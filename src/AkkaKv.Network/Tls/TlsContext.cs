@@ -39,7 +39,7 @@ public sealed class TlsContext
         }
     }
 
-    /// <summary>As <see cref="Certificates"/>, but with an intermediate certificate where that expires earlier.</summary>
+    /// <summary>Like <see cref="Certificates"/>, but for the server and the client certificate it returns whichever certificate of the chain expires first, which may be an intermediate one.</summary>
     public (X509Certificate2? Server, X509Certificate2? Client, X509Certificate2? Authority) FirstToExpire
     {
         get
@@ -78,7 +78,7 @@ public sealed class TlsContext
     /// Applies new contents of the configured certificate and key files. Returns false if the certificates are unchanged, or if <see cref="Change"/> was called
     /// since the files were read.
     /// </summary>
-    /// <param name="readFor">The <see cref="Settings"/> from before the files were read.</param>
+    /// <param name="readFor">The value that <see cref="Settings"/> had before the certificate files were read, used to detect a concurrent change.</param>
     /// <param name="files">The new contents of the certificate and key files.</param>
     /// <param name="now">The time at which new certificates must be valid.</param>
     /// <exception cref="TlsConfigurationException">The new certificate files cannot be used; the old certificates stay in use.</exception>

@@ -18,7 +18,7 @@ public static class EngineConfiguration
             engine.AclFile = Path.GetFullPath(engine.AclFile);
         }
 
-        // By default the other shards keep serving while one shard fails over.
+        // A sharded cluster does not require full slot coverage by default, so the other shards keep serving while one shard fails over.
         engine.RequiresFullCoverage = !settings.HasShards;
         engine.Set(Setting.ClusterEnabled, settings.Membership is not null || settings.AwaitedCluster is not null);
         engine.Set(Setting.Dir, Path.GetFullPath(settings.DataFileDirectory));

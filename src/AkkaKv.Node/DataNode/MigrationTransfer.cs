@@ -8,10 +8,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>
-/// MIGRATE's call to the target: sends the keys, reads the replies and posts the result to the keyspace. The client's timeout applies to each step, and only
-/// that client waits.
-/// </summary>
+/// <summary>Performs MIGRATE's exchange with the target server: sends the keys, reads the replies and posts the result to the keyspace. MIGRATE's timeout applies to each network operation separately, and only the calling client is blocked.</summary>
 internal static class MigrationTransfer
 {
     /// <summary>The longest reply to AUTH, SELECT or RESTORE that is read. A server's errors are shorter.</summary>
@@ -54,10 +51,7 @@ internal static class MigrationTransfer
         && retry.Replies.All(index => IsError(first.Replies[index]))
         && retry.Replies.Any(index => first.Replies[index].StartsWith("-ERR Bad data format", StringComparison.Ordinal));
 
-    /// <summary>
-    /// Merges the replies from resending hash keys in Valkey's format into the replies of MIGRATE's first attempt. A hash key keeps its first error, and so is
-    /// not deleted locally, unless the retry stored it or got BUSYKEY.
-    /// </summary>
+    /// <summary>MIGRATE resends hashes in Valkey's format if the target refused them. This merges the replies to that retry into those of the first attempt. Unless the retry stored a hash or got BUSYKEY, its first error stands, so it is not deleted locally.</summary>
     private static MigrationResult Merge(ValkeyMigrationRetry retry, MigrationResult first, MigrationResult second, int preliminaries)
     {
         if (second.Replies.Take(preliminaries).Any(IsError))

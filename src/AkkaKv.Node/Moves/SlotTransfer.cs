@@ -11,17 +11,12 @@ namespace AkkaKv.Node.Moves;
 /// (<see cref="TransferAttempt"/>), and asks the sentinels to give the slots to the target. Until they decide, this shard owns the slots, so a failure before
 /// that changes nothing.
 /// </summary>
-/// <remarks>
-/// Every step towards the handover requires a serving master, in the term in which the move began (<see cref="SourceMasterTermGuard"/>). Any master may safely
-/// cancel.
-/// </remarks>
+/// <remarks>The slot move advances towards the transfer of ownership only while this node is a serving master, and has been since the move began (<see cref="SourceMasterTermGuard"/>). Cancelling the move is safe for any master.</remarks>
 internal sealed class SlotTransfer
 {
     private const long FindTargetAgainAfterMs = 100;
 
-    /// <summary>
-    /// How long before the moving slots change owner the routers are notified, so that they keep a copy of each request until it is answered.
-    /// </summary>
+    /// <summary>How many milliseconds before the moving slots change owner the routers are warned. From then on, they keep a copy of each request until it is answered.</summary>
     private const long NoticeMs = 400;
 
     private readonly SlotMoveServices _host;
@@ -38,7 +33,7 @@ internal sealed class SlotTransfer
     private long _pauseMs;
     private bool _isCancelWanted;
 
-    /// <summary>Begins a slot move, after the command that asked for it.</summary>
+    /// <summary>Creates a slot move, which starts running once the command that requested it has finished.</summary>
     /// <param name="host">The data node's services for slot moves.</param>
     /// <param name="move">The slots to move and their target shard.</param>
     /// <param name="ended">Called when the move is over and has released its resources.</param>
@@ -84,7 +79,7 @@ internal sealed class SlotTransfer
             return false;
         }
 
-        // Requests that were held for the slot move cannot be executed from inside the operator's cancel command.
+        // Only schedule the cancellation. It resumes the client requests that were paused for the slot move, and those must not run inside the operator's cancel command.
         _isCancelWanted = true;
         _pacer.TickAfter(0);
         return true;
@@ -273,7 +268,7 @@ internal sealed class SlotTransfer
 
     private void GiveUp(MoveOutcome outcome)
     {
-        // A request to complete the move may be on its way, so the slots stay held until the sentinels have decided.
+        // The sentinels may still receive a request to complete the slot move. In that case, client requests for the moving slots stay paused until the sentinels have decided.
         var mayComplete = Stage == Deciding;
         _state.GiveUp(outcome, Now);
         if (Stage == Over)
@@ -298,7 +293,7 @@ internal sealed class SlotTransfer
         Release(outcome);
     }
 
-    /// <summary>Releases the slot move's resources. Answers the held requests first; the cleanup can wait for a later keyspace message.</summary>
+    /// <summary>Ends the slot move and frees its resources. The client requests that were paused for the move are answered first; the cleanup runs later, in a separate keyspace message.</summary>
     private void Release(MoveOutcome outcome)
     {
         _host.Engine.Slots.SetOwnMove(null, _host.NowMs);

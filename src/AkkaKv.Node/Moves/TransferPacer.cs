@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Moves;
 /// <param name="host">The data node's services for slot moves.</param>
 /// <param name="state">The slot move's state at its source.</param>
 /// <param name="step">Advances the current slot transfer attempt.</param>
-/// <param name="tick">Checks the move's timeouts, then advances the attempt.</param>
+/// <param name="tick">Checks the slot move's timeouts, then advances the current attempt to transfer the slots.</param>
 internal sealed class TransferPacer(SlotMoveServices host, ExportState state, Action step, Action tick) : IKeyspaceWork, IThreadPoolWorkItem
 {
     /// <summary>
@@ -21,9 +21,7 @@ internal sealed class TransferPacer(SlotMoveServices host, ExportState state, Ac
     private volatile bool _rests;
 
     /// <summary>Asks the keyspace to run the slot move's next step. Safe from any thread.</summary>
-    /// <remarks>
-    /// A worker posts the message, because the posting thread executes everything in the mailbox, which would keep a socket thread from its other clients.
-    /// </remarks>
+    /// <remarks>The message to the keyspace is posted from a worker thread. The posting thread may end up running everything in the keyspace's mailbox, which would keep a socket thread from serving its other clients.</remarks>
     public void RequestTurn()
     {
         if (Interlocked.Exchange(ref _isRequested, 1) != 0)
@@ -42,10 +40,7 @@ internal sealed class TransferPacer(SlotMoveServices host, ExportState state, Ac
     }
 
     /// <summary>Schedules a check of the slot move for a timeout that ends before the next cron. Replaces the previously scheduled check.</summary>
-    /// <remarks>
-    /// A check that finds the move still waiting schedules the next check. If earlier timers stayed active, every write and every cron would add a timer that
-    /// repeats while the move waits.
-    /// </remarks>
+    /// <remarks>A check that finds the slot move still waiting schedules the next check. If earlier timers were not cancelled, every write and every periodic tick would add one more timer that keeps repeating while the move waits.</remarks>
     public void TickAfter(long delayMs)
     {
         var request = ++_latestTickRequest;

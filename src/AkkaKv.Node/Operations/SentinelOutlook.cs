@@ -7,23 +7,17 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Operations;
 
 /// <summary>A sentinel's view of the cluster, for the status page of any node. It contains no secrets.</summary>
-/// <remarks>
-/// The records of a sentinel's view are serialised by Hyperion, which sends type names followed by unnamed fields. Both sides must therefore have the same
-/// records: a sentinel sends them only to a node that has asked with the same <see cref="Version"/>, and a <see cref="SentinelView"/> to any other node.
-/// </remarks>
+/// <remarks>These C# record types are serialised by Hyperion, which sends type names followed by unnamed fields, so sender and receiver must have identical definitions. A sentinel therefore sends them only to a node that has asked with the same <see cref="Version"/>; any other node gets JSON in a <see cref="SentinelView"/>.</remarks>
 /// <param name="Masters">The masters that the sentinel watches.</param>
 /// <param name="Events">The sentinel's latest events.</param>
 public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Events)
 {
-    /// <summary>The version of the sentinel view's records. It must be incremented with each change of a name, a field or the namespace in this file.</summary>
+    /// <summary>The version of the types in which a sentinel sends its view of the cluster. Increment it whenever a name, a field or the namespace in this file changes.</summary>
     public const int Version = 2;
 
     private static readonly ProcessOutlook Nobody = new("", "", "", "");
 
-    /// <summary>
-    /// The sentinel that this view of the cluster comes from. Its id is empty if that sentinel runs an earlier release, because those send only the positional
-    /// properties of these records.
-    /// </summary>
+    /// <summary>The sentinel that this view of the cluster comes from. Its id is empty if that sentinel runs an earlier release, which does not send this property.</summary>
     public ProcessOutlook Self { get; init => field = value ?? Nobody; } = Nobody;
 
     /// <summary>The sentinel's current time.</summary>
@@ -56,7 +50,7 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
     /// <summary>Whether the sentinel is in TILT mode.</summary>
     public bool IsInTilt { get; init; }
 
-    /// <summary>A sample that contains every record type, for warming up the serialiser.</summary>
+    /// <summary>An example of a sentinel's cluster view that uses all the nested types, for warming up the serialiser.</summary>
     internal static SentinelOutlook Example => new(
         [
             new MasterOutlook(
@@ -111,7 +105,7 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
         [.. failover.Steps.Select(step => new StepOutlook(step.Name, step.Ms))]);
 }
 
-/// <summary>A watched master; see <see cref="MasterReport"/>. Its slots are null in a cluster without shards.</summary>
+/// <summary>A master that a sentinel watches, as shown on the status page; see <see cref="MasterReport"/>. <c>Slots</c> is null in a cluster without shards.</summary>
 public sealed record MasterOutlook(
     string Name, string? Slots, string Status, string Address, long Epoch, int Quorum, string QuorumProblem, int DataNodesCounting, InstanceOutlook[] Nodes,
     PeerOutlook[] Sentinels,
@@ -150,7 +144,7 @@ public sealed record PeerOutlook(string Address, bool IsDown, bool SeesMasterDow
     public long SilentMs { get; init; }
 }
 
-/// <summary>A sentinel or a spare data node. Unknown or unconfigured values are empty.</summary>
+/// <summary>Describes a sentinel or a spare data node for the status page. Values that are unknown or not configured are empty strings.</summary>
 public sealed record ProcessOutlook(string Id, string Name, string Address, string Zone);
 
 /// <summary>A running slot move between two shards.</summary>

@@ -46,7 +46,7 @@ internal sealed class MasterConnectOptions(NodeSettings settings, ServerSettings
         return null;
     }
 
-    /// <summary>Builds the settings of a link to the given master, which replaces the previous link.</summary>
+    /// <summary>Builds the settings for a new replication connection to the given master, which replaces the previous connection.</summary>
     public UpstreamSettings BeginLink(string host, int port, TakeoverRequest takeover)
     {
         if (ChosenByOperator != (host, port))
@@ -63,7 +63,7 @@ internal sealed class MasterConnectOptions(NodeSettings settings, ServerSettings
             Takeover: takeover));
     }
 
-    /// <summary>Sets the link's login and source address, and the cluster and address that this replica announces.</summary>
+    /// <summary>Returns the settings for a connection to a master with this replica's details added: credentials, source address, cluster id, and the address that it announces.</summary>
     public UpstreamSettings Introduce(UpstreamSettings link) => link.With(Credentials) with
     {
         ClusterId = ChosenByOperator is null ? guard.ClusterId : "",

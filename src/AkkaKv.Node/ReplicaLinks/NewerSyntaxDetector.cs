@@ -4,13 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// Recognises, one argument at a time, the commands and options that Redis 8 and Valkey propagate and that a replica's server version lacks. We never propagate
-/// them, but a node that follows such a server passes its replication stream on, and cannot rewrite it because the offsets must stay the same.
-/// </summary>
+/// <summary>Scans a replicated command, one argument at a time, for commands and options of Redis 8 and Valkey that a replica's server version does not support. AkkaKv never generates those itself. But a node that replicates from such a server forwards that server's replication stream, and cannot rewrite it because the offsets must stay the same.</summary>
 internal sealed class NewerSyntaxDetector(Dialect dialect)
 {
-    /// <summary>The length to which words are cut. It is longer than every command name and option, so a cut word matches none.</summary>
+    /// <summary>Only this many bytes of each argument are examined. Every command name and option is shorter, so a truncated argument cannot match one.</summary>
     public const int WordLengthMax = 16;
 
     private readonly bool _isRedis8 = dialect.Core() is Dialect.Redis88 or Dialect.Current;
@@ -53,7 +50,7 @@ internal sealed class NewerSyntaxDetector(Dialect dialect)
             "ARSET" or "ARMSET" or "ARINSERT" or "ARRING" or "ARSEEK" or "ARDEL" or "ARDELRANGE" => _isRedis8,
             "DELIFEQ" => _isValkey9,
 
-            // The source of a slot move sends a large vector set with VLOAD, and the target propagates it.
+            // VLOAD is AkkaKv's own command. A slot move uses it to transfer a large vector set, and the target shard propagates it to its replicas.
             "VLOAD" => dialect is Dialect.Current or Dialect.CurrentWithoutSearch,
             _ => true,
         };
@@ -76,7 +73,7 @@ internal sealed class NewerSyntaxDetector(Dialect dialect)
     /// <summary>Whether the argument at this index can be an option. Keys, members and values are skipped, whatever they look like.</summary>
     public bool Wants(int index) => _expected != ExpectedArgument.Nothing && index == _nextIndex;
 
-    /// <summary>Reads the first bytes of an argument for which <see cref="Wants"/> is true.</summary>
+    /// <summary>Checks whether an argument is an option that the replica does not support, looking only at its first bytes. Call it only for arguments for which <see cref="Wants"/> is true.</summary>
     public void Read(ReadOnlySpan<byte> argument)
     {
         var word = Upper(argument, stackalloc char[WordLengthMax]);

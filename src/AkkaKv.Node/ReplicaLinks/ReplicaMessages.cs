@@ -10,9 +10,7 @@ internal abstract record ReplicaMessage
     {
     }
 
-    /// <summary>
-    /// The decision on the replica's PSYNC, and its cursor on the stream. Sent at once for a partial resynchronisation, otherwise when the snapshot begins.
-    /// </summary>
+    /// <summary>Tells the actor that feeds a replica how the replica's PSYNC was decided and where to start reading the replication stream. Sent immediately for a partial resynchronisation, otherwise when the snapshot begins.</summary>
     internal sealed record BeginReplicaSync(ReplicaInput.PsyncDecided Decided, ReplicationCursor Cursor) : ReplicaMessage;
 
     /// <summary>Refuses the replica's PSYNC with the given error.</summary>
@@ -24,7 +22,7 @@ internal abstract record ReplicaMessage
         public static readonly StreamAppended Instance = new();
     }
 
-    /// <summary>The next piece of the snapshot, as the actor has requested.</summary>
+    /// <summary>Delivers the next chunk of the snapshot to the actor that feeds a replica, which has asked for it.</summary>
     internal sealed record SnapshotChunk(OutputBuffer Bytes, bool IsLast) : ReplicaMessage;
 
     /// <summary>Notifies the replica's actor that the replica has confirmed the replication stream up to an offset.</summary>

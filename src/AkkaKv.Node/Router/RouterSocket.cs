@@ -21,7 +21,7 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
             return;
         }
 
-        // Check the unsent bytes again after setting the flag, because they may have been sent in between.
+        // Check for unsent bytes again after asking to be notified when they are sent, because the send may have finished in between.
         _wantsDrained = true;
         if (UnsentBytes == 0)
         {

@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Passes a master's lease messages to its monitor, and answers those of a master that this sentinel does not watch.</summary>
+/// <summary>Forwards each master's lease messages to this sentinel's monitor for that master. Messages from masters that this sentinel does not watch are answered directly.</summary>
 internal sealed class SentinelLeases(SentinelProfile profile, WatchedMasters masters, bool hasShards, IClock clock)
 {
     private readonly UnwatchedLeaseGrantor? _unwatched = profile.Voters is { } voters ? new UnwatchedLeaseGrantor(profile.MyId, voters) : null;
@@ -17,7 +17,7 @@ internal sealed class SentinelLeases(SentinelProfile profile, WatchedMasters mas
             return;
         }
 
-        // Until the port is open, the sentinel has not started the monitors of the masters that it does watch.
+        // Treat a master as unwatched only once the sentinel's port is open. Before that, the monitors of the watched masters have not been started.
         if (masters.Find(message.MasterName) is { } monitor)
         {
             monitor.Post(new LeaseMessageForwarded(message, master));
@@ -28,8 +28,6 @@ internal sealed class SentinelLeases(SentinelProfile profile, WatchedMasters mas
         }
     }
 
-    /// <summary>
-    /// A new shard will be watched in a moment, and only its monitor can confirm to the master that its quorum has never acknowledged a write.
-    /// </summary>
+    /// <summary>Whether a lease request comes from a new shard that this sentinel is about to watch. The answer is left to that shard's monitor, because only it can confirm to the master that its quorum has never acknowledged a write.</summary>
     private bool IsOfNewShard(LeaseMessage message) => hasShards && message is LeaseRequest { Epoch: > 0 };
 }

@@ -12,7 +12,7 @@ public enum AofItemKind
     /// <summary>A line that begins with #, such as a timestamp.</summary>
     Annotation,
 
-    /// <summary>The beginning of an item whose remaining bytes are missing.</summary>
+    /// <summary>A command or annotation whose end is missing.</summary>
     Incomplete,
 }
 
@@ -80,10 +80,10 @@ public static class AofCommandScanner
     /// Whether an incomplete item at the end of a file looks like an interrupted write. It does not if another command begins after it: then a length in the
     /// middle of the file is damaged, and truncating there would lose intact commands.
     /// </summary>
-    /// <param name="rest">The file from the incomplete item on, or a prefix of that.</param>
+    /// <param name="rest">The bytes of the append-only file from the start of the incomplete command or annotation. They need not extend to the end of the file.</param>
     public static bool LooksTorn(ReadOnlySpan<byte> rest)
     {
-        // Search for a later command. The incomplete command's own header does not match, because no line end precedes it.
+        // Look for the start of another command after the incomplete one. The incomplete command's own header cannot match, because the search requires a preceding CRLF.
         for (var at = rest.IndexOf("\r\n*"u8); at >= 0;)
         {
             rest = rest[(at + 2)..];

@@ -7,20 +7,13 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Forwarding;
 
 /// <summary>Decides whether to retry or fail a client's requests after one was refused or lost. It runs when the client has no request in flight.</summary>
-/// <remarks>
-/// A request that was certainly not executed, or only reads, is sent again, and so are later reads, which must see its effect. A lost write is never sent
-/// again. Nor is a request that a later write of the client may have overtaken, even with other keys: after <c>GET data</c>, <c>DEL lock</c>, a repeated GET
-/// could see a write of the lock's next holder. Other shards are always independent; other slots only after MOVED.
-/// </remarks>
+/// <remarks>A request is resent if it certainly was not executed or is read-only; later reads are then resent too, because they must see its effect. A write whose reply was lost is never resent. Neither is a request that a later write of the same client may have overtaken, even on other keys: after <c>GET data</c>, <c>DEL lock</c>, a repeated GET could see a write of the lock's next holder. Requests to other shards always count as independent; requests to other slots of the same shard do so only after a MOVED reply.</remarks>
 internal sealed class RequestRecovery(RoutedClient client)
 {
     /// <summary>Retry limit for a read that keeps losing its connection: the read itself may be crashing the masters.</summary>
     private const int TimesLostMax = 3;
 
-    /// <summary>
-    /// If a master refuses a blocking request only after this long, it must have accepted the request at first. The request's earlier refusals are then no
-    /// longer counted.
-    /// </summary>
+    /// <summary>If a master refuses a blocking command this long after it was sent, the master must have accepted it at first. The retry timeout then starts anew, ignoring earlier refusals.</summary>
     private const long AcceptedAfterMs = 500;
 
     private readonly Dictionary<ClientShardRoute, ShardRetryHistory> _lanes = [];
@@ -33,9 +26,7 @@ internal sealed class RequestRecovery(RoutedClient client)
         ? !request.IsQueued && (transaction.Effects & ~RequestEffects.Reads) != 0
         : request.Command.MayWrite;
 
-    /// <summary>
-    /// Retries or fails the client's refused and lost requests. Returns whether a request had been refused before, so that its retry should be delayed.
-    /// </summary>
+    /// <summary>Retries or fails the client's requests that a master refused or whose replies were lost. Returns true if one of them was refused more than once, in which case the retry should be delayed.</summary>
     public bool Run()
     {
         var sent = ListSent();
@@ -73,7 +64,7 @@ internal sealed class RequestRecovery(RoutedClient client)
             && !(request.Transaction is not null && request.Reply.Span is [(byte)'_', ..] or [(byte)'*', (byte)'-', ..]),
     };
 
-    /// <summary>The requests that were sent to a master; for a request to several shards, its per-shard sub-requests.</summary>
+    /// <summary>Lists the client's requests that were sent to a master. A request that was split across shards is represented by its sub-requests.</summary>
     private List<Request> ListSent()
     {
         var sent = new List<Request>();
@@ -145,7 +136,7 @@ internal sealed class RequestRecovery(RoutedClient client)
 
         details.FirstRefusedAtMs ??= client.Loop.NowMs;
 
-        // A renamed command has keys that the router cannot find.
+        // The router cannot find the keys of a renamed command, so it takes the hash slot from the MOVED error.
         if (isMoved && request.Command.Row is null && Utf8Parser.TryParse(request.Reply.Span["-MOVED ".Length..], out ushort slot, out _))
         {
             request.Slot = slot % Slots.KeySlot.Count;
@@ -171,7 +162,7 @@ internal sealed class RequestRecovery(RoutedClient client)
 
     private bool DecideLost(Request request, bool isOvertaken)
     {
-        // Job workers treat an error as fatal, or as an empty queue, but they recover from a disconnect.
+        // Close the connection rather than send an error if a blocking command cannot be retried. Job queue workers treat an error as fatal or as an empty queue, but recover from a disconnect.
         if (request.IsStreaming || (request.Blocks && (client.IsLeaving || MayWrite(request) || !BlockingRequests.CanRepeat(client, request))))
         {
             return false;
@@ -198,7 +189,7 @@ internal sealed class RequestRecovery(RoutedClient client)
         var hasFailed = request.State is RequestState.Refused or RequestState.Lost;
         if (request.IsQueued)
         {
-            // EXEC queues the whole transaction again at a master if necessary, so a queued command can be answered now.
+            // A command inside MULTI can be answered now even if its master failed, because on EXEC the router resends the whole transaction if necessary.
             if (hasFailed)
             {
                 _unfinished.Add(transaction);
@@ -214,7 +205,7 @@ internal sealed class RequestRecovery(RoutedClient client)
 
         if (request.State == RequestState.Lost)
         {
-            // A client library reruns a transaction after a disconnect, so a transaction that must not run twice gets an error instead.
+            // A transaction whose reply was lost normally ends in a disconnect. But client libraries rerun the transaction after a disconnect, so one that must not run twice gets an error reply instead.
             if (transaction.StateChanges is not null
                 || (MayWrite(request) && (transaction.Effects & RequestEffects.Unrepeatable) != RequestEffects.Unrepeatable))
             {
@@ -242,7 +233,7 @@ internal sealed class RequestRecovery(RoutedClient client)
         return true;
     }
 
-    /// <summary>Answers a command that a master did not queue, with the reply that the next master would give.</summary>
+    /// <summary>Answers a command inside MULTI that the master failed to queue. The router gives the reply that the next master would give, usually QUEUED.</summary>
     private void Requeue(Request request, RoutedTransaction transaction)
     {
         if (transaction.Connection is { } connection && connection.OpenTransaction?.Transaction == transaction)
@@ -277,7 +268,7 @@ internal sealed class RequestRecovery(RoutedClient client)
 
     private ShardRetryHistory HistoryOf(ClientShardRoute lane) => _lanes.TryGetValue(lane, out var history) ? history : _lanes[lane] = new ShardRetryHistory();
 
-    /// <summary>Retry state for one shard: the client's writes that follow the request being examined, and the earlier requests that are retried.</summary>
+    /// <summary>What the router tracks per shard while it decides which of a client's requests to retry: the writes that follow the current request, and the earlier requests that will be retried.</summary>
     private sealed class ShardRetryHistory
     {
         public bool HasWrite { get; set; }
@@ -288,7 +279,7 @@ internal sealed class RequestRecovery(RoutedClient client)
 
         public HashSet<int> RepeatedSlots { get; } = [];
 
-        /// <summary>Whether an earlier, retried request may affect a read. The read must not return an older state than that request sees.</summary>
+        /// <summary>Whether an earlier request that is being retried may affect the given read. If so, the read must be repeated too, so that it does not return older data than the retried request sees.</summary>
         public bool Precedes(Request read) => RepeatsAnySlot || RepeatedSlots.Contains(SlotOf(read));
     }
 }

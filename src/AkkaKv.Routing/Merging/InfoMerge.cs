@@ -14,7 +14,7 @@ internal static class InfoMerge
     /// <summary>The suffix of a field that shows another field's size in human-readable form.</summary>
     private const string Human = "_human";
 
-    /// <summary>The field name of each module's line in INFO. Masters add a number to the name, which clients do not get.</summary>
+    /// <summary>The field name of the INFO lines that list modules. Masters append a number to this name, which the router removes for its clients.</summary>
     private const string Module = "module";
 
     private static readonly FrozenSet<string> Summed = (

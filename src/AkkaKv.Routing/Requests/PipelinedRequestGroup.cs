@@ -2,26 +2,20 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Routing.Requests;
 
-/// <summary>
-/// In a cluster without slots, the plain requests at the start of a pipeline become one <see cref="Request"/>, so the router routes them once. A group stays
-/// intact only if it goes on a shared connection and its replies arrive together, at the head of the queue and without an error. Otherwise
-/// <see cref="Clients.RequestQueue.Split"/> splits it into single requests.
-/// </summary>
+/// <summary>In an unsharded cluster, the router combines the simple requests at the start of a pipeline into one <see cref="Request"/>, and so routes them only once. The group stays intact only if it is sent on a shared connection and its replies arrive together, without an error, while it is at the head of the client's queue. Otherwise <see cref="Clients.RequestQueue.Split"/> splits it into single requests.</summary>
 /// <param name="Count">The number of requests in the group.</param>
 /// <param name="Length">The total size of the group's requests in bytes.</param>
 /// <param name="Command">The command by which the group is routed: a write command, if the group has one.</param>
 /// <param name="Last">The command of the group's last request.</param>
 internal readonly record struct PipelinedRequestGroup(int Count, int Length, RoutedCommand Command, RoutedCommand Last)
 {
-    /// <summary>
-    /// The maximum number of pipelined requests in a group. It must not exceed the number that every client may have in flight on a shared connection.
-    /// </summary>
+    /// <summary>The maximum number of pipelined requests that the router forwards as one group. It must not exceed the number of requests that any client is always allowed to have in flight on a shared connection.</summary>
     public const int CountMax = Clients.ClientLimits.WindowMin;
 
-    /// <summary>The maximum size of a request group in bytes. It is far below any configurable request limit, so no limit has to be checked.</summary>
+    /// <summary>The maximum size in bytes of a group of pipelined requests. It is far below any configurable limit on request size, so those limits need no check for a group.</summary>
     public const int BytesMax = 4 * 1024;
 
-    /// <summary>The group with which a client's input begins; false unless at least two requests can join it.</summary>
+    /// <summary>Finds the pipelined requests at the start of a client's input that can be forwarded as one group. Returns false if there are fewer than two.</summary>
     public static bool TryFind(ReadOnlySpan<byte> input, out PipelinedRequestGroup group)
     {
         input = input[..Math.Min(input.Length, BytesMax)];
@@ -30,7 +24,7 @@ internal readonly record struct PipelinedRequestGroup(int Count, int Length, Rou
         while (count < CountMax
             && ShortFrameScanner.FindRequestEnd(input, length, out var name, out var argumentCount) is var end and not ShortFrameScanner.Unknown)
         {
-            // A lone request cannot form a group; stop before its command is looked up twice.
+            // A single request cannot form a group. Stop here, so that its command is not looked up both here and when it is routed alone.
             if (count == 0 && end == input.Length)
             {
                 break;

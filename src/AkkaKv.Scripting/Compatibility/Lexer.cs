@@ -41,7 +41,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
     /// <summary>The current source line number, counted from 1.</summary>
     public int Line { get; private set; } = 1;
 
-    /// <summary>The text of a token, bytes as Latin-1.</summary>
+    /// <summary>The source text of a Lua token, decoded as Latin-1.</summary>
     public string TextOf(Token token) => Encoding.Latin1.GetString(source.Span[token.Start..token.End]);
 
     /// <summary>A token's text as shown in error messages.</summary>
@@ -264,7 +264,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
 
                 if (code > byte.MaxValue)
                 {
-                    // The error message shows the text before the backslash.
+                    // Move back to the backslash, so that the error message quotes only the text before the escape sequence.
                     _position = backslash;
                     throw Error("escape sequence too large", tokenStart);
                 }
@@ -293,9 +293,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
         }
     }
 
-    /// <summary>
-    /// Skips <c>[==</c>. Returns the number of equals signs if another bracket follows, -1 after a lone bracket, and a lower number otherwise.
-    /// </summary>
+    /// <summary>Skips the start of a Lua long bracket, such as <c>[==</c>. Returns the number of equals signs if a second <c>[</c> follows. Otherwise returns -1 if there were no equals signs, and less than -1 if there were.</summary>
     private int LongBracketLevel()
     {
         int start = _position++;

@@ -49,7 +49,7 @@ internal static unsafe class HostFunctions
         RawSet(state, -3);
     }
 
-    /// <summary>The bytes of a string or of a number in Lua 5.1's form, as Latin-1 text.</summary>
+    /// <summary>Converts the Lua string or number at a stack index to text. A string is decoded as Latin-1, and a number is formatted as in Lua 5.1.</summary>
     public static string TextOf(nint state, int index) => Type(state, index) == LuaType.Number
         ? ToNumber(state, index).ToString("g14", CultureInfo.InvariantCulture)
         : Encoding.Latin1.GetString(ToBytes(state, index));
@@ -83,9 +83,7 @@ internal static unsafe class HostFunctions
         }
     }
 
-    /// <summary>
-    /// Like <see cref="Guard"/>, for library functions. Lua gets nil followed by the results, or the message of a <see cref="LuaErrorException"/>.
-    /// </summary>
+    /// <summary>Runs a Lua library function with the same exception handling as <see cref="Guard"/>. On success Lua receives nil followed by the results; after a <see cref="LuaErrorException"/> it receives the error message.</summary>
     public static int GuardLibrary(nint state, delegate*<LuaRuntime, nint, int> body)
     {
         LuaRuntime runtime = LuaRuntime.Of(state);

@@ -14,7 +14,7 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
     // The terms by name and id, each with the number of documents that contain it.
     private readonly NameTable<int> _names = new(heap, hasher);
 
-    // The addresses of the word and tag entries, sorted by name, for pattern queries.
+    // Pointers to the indexed words and tags, sorted by name, for queries that match terms against a pattern.
     private readonly OrderedTree<nint> _order = new(heap);
 
     public OrderedTree<ulong> Postings { get; } = new(heap);
@@ -93,7 +93,7 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
         Version++;
     }
 
-    /// <summary>Copies the ids of the first words or tags whose names are not less than <paramref name="from"/>, and returns their number.</summary>
+    /// <summary>Fills the buffer with the ids of indexed words or tags in sorted order, starting at the first that is not less than <paramref name="from"/>. Returns how many ids were written.</summary>
     public int ReadTerms(ReadOnlySpan<byte> from, Span<int> terms)
     {
         Span<nint> blocks = stackalloc nint[terms.Length];

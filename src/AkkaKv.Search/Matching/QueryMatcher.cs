@@ -19,10 +19,10 @@ public sealed class QueryMatcher : IDisposable
     private const int UnitsPerCandidate = 4;
     private const int UnitsPerKeyLookup = 16;
 
-    // A filter is tested inside a vector search only while one search step stays below this much work, about two milliseconds.
+    // The most work, about two milliseconds, that a vector search may spend on testing a filter without yielding. Beyond that, the search starts over and evaluates the filter first.
     private const int FilterUnitsPerStepMax = 2000 * UnitsPerMicrosecond;
 
-    // The maximum length of a collected candidate list; a longer list would take too long to grow.
+    // The maximum number of candidate documents that a query collects in a list; resizing a longer list would take too long.
     private const int FewCandidatesMax = 1 << 18;
 
     private readonly DocumentTable _documents;
@@ -49,12 +49,12 @@ public sealed class QueryMatcher : IDisposable
         _reader = _documents.BeginReading(_written);
     }
 
-    /// <summary>The names of <see cref="Match.Distances"/>.</summary>
+    /// <summary>The names of the query's vector distances, in the same order as the values in <see cref="Match.Distances"/>.</summary>
     public IReadOnlyList<string> DistanceNames => _distanceNames;
 
     private QueryWorkMeter Meter => _context.Meter;
 
-    /// <summary>The names of a query's distances: first that of KNN, if there is such a clause, then those of vector ranges that have one.</summary>
+    /// <summary>The field names under which a query returns vector distances: first that of the KNN clause, if there is one, then those of the vector range clauses that name their distance.</summary>
     public static IReadOnlyList<string> DistanceNamesOf(Query query)
     {
         List<string> names = query.Nearest is { } nearest ? [nearest.DistanceName] : [];
@@ -86,12 +86,10 @@ public sealed class QueryMatcher : IDisposable
         }
     }
 
-    /// <summary>Counts the caller's work for a match, so that the step ends sooner.</summary>
+    /// <summary>Adds the time that the caller spent on a matching document to the query's work budget, so that the query yields to other requests sooner.</summary>
     public void Charge(int microseconds) => Meter.Add((long)microseconds * UnitsPerMicrosecond);
 
-    /// <summary>
-    /// Whether a document, as it is now, is visible and matches the filter. Its score and distances are recomputed. <see cref="Run"/> comes first.
-    /// </summary>
+    /// <summary>Checks whether a document is currently visible and matches the query's filter, and recomputes its score and distances. Call it only after <see cref="Run"/>.</summary>
     public bool Recheck(int document, out Match match)
     {
         match = default;
@@ -119,7 +117,7 @@ public sealed class QueryMatcher : IDisposable
         return true;
     }
 
-    /// <summary>Lets the index reuse the ids of documents that were removed meanwhile.</summary>
+    /// <summary>Ends the query, which lets the search index reuse the ids of documents that were removed while it ran.</summary>
     public void Dispose() => _documents.EndReading(_reader);
 
     private static void AddDistanceNames(QueryNode node, List<string> names)
@@ -172,7 +170,7 @@ public sealed class QueryMatcher : IDisposable
             return 0;
         }
 
-        // In Redis a KNN search without a filter has no term that could score.
+        // As in Redis, a KNN search without a filter starts from a text score of 0, because the query has no terms.
         double sum = _vector is not null && _query.Filter is MatchAllNode ? 0 : _filter.Score();
         return scoring.OfDocument(sum, scoring.UsesDistance ? _filter.WordDistance() : 1, _context.Record);
     }
@@ -201,7 +199,7 @@ public sealed class QueryMatcher : IDisposable
         }
     }
 
-    /// <summary>If a document that the KNN search found no longer matches when its turn comes, the search is repeated to find a replacement.</summary>
+    /// <summary>Delivers the results of a KNN search. If a found document no longer matches the query by the time it is to be delivered, the search is repeated to find a replacement.</summary>
     private IEnumerable<WorkStep> RunNearest(NearestClause clause, CandidateSource candidates, Func<Match, bool> accept)
     {
         var delivered = new DocumentSet();

@@ -34,7 +34,7 @@ public sealed class QueryParser
             : new Query(filter ?? new MatchNothingNode(), null);
         if (_reader.Next.Kind == TokenKind.Arrow)
         {
-            // Skip the arrow, so that the syntax error points at the token after it.
+            // Skip the query's misplaced arrow (=>), so that the syntax error points at the token after it.
             _reader.Take();
             throw _reader.SyntaxError();
         }
@@ -43,7 +43,7 @@ public sealed class QueryParser
         return query;
     }
 
-    // A star is valid only as the whole filter, in any number of parentheses.
+    // Consumes a * that matches all documents. It is valid only as the query's whole filter, optionally in any number of parentheses.
     private bool AcceptStar()
     {
         QueryLexer ahead = _reader.Ahead;
@@ -131,7 +131,7 @@ public sealed class QueryParser
         bool isMissing = !_reader.IsDialect1 && _reader.IsAt("ismissing") && _reader.Ahead.Next().Sign == '(';
         if (isMissing || _reader.Next.Kind == TokenKind.Field)
         {
-            // From dialect 2, only text can follow the name of a text field.
+            // In query dialect 2 and later, a clause for a text field ("@field:") may contain only text, not another field clause or ismissing().
             return fields is not null && !_reader.IsDialect1 ? throw _reader.SyntaxError()
                 : isMissing ? FieldClauses.ReadMissing(_reader)
                 : ReadFieldClause(fields);

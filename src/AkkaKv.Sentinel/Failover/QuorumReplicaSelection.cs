@@ -18,18 +18,12 @@ internal static class QuorumReplicaSelection
         monitor.MasterEpoch.IsEstablished || (Newest(monitor) is { } newest && (monitor.MasterEpoch.Number > 0 || newest.Epoch > 0));
 
     /// <summary>The data node report with the most recent list of quorum members; null if no data node has reported.</summary>
-    /// <remarks>
-    /// Members can change within an epoch, and a node that lags or has restarted from an old snapshot reports the former ones. Offsets are comparable only
-    /// between nodes whose data have an epoch.
-    /// </remarks>
+    /// <remarks>The report comes from the node with the most data, because the quorum's members can change within an epoch, and a node that lags or has restarted from an old snapshot reports an outdated list. Replication offsets are compared only between nodes whose data have an epoch.</remarks>
     public static QuorumReport? Newest(MonitorState monitor) => monitor.Instances
         .Where(instance => instance.Quorum is not null)
         .MaxBy(instance => AmountOf(instance) is { Epoch: > 0 } amount ? amount : default)?.Quorum;
 
-    /// <summary>
-    /// The nodes that may re-establish the shard's quorum: those in the most recent member list, and the members that the master knows, since the master waits
-    /// for any of them that has more data.
-    /// </summary>
+    /// <summary>The nodes that may re-establish the shard's quorum: those in the most recent member list, plus those in the master's own list. The latter are included because the master waits for any of them that has more data.</summary>
     public static IReadOnlyList<string> BootstrapMembers(MonitorState monitor) =>
         [.. (Newest(monitor)?.Members ?? []).Union(monitor.Master.Quorum?.Members ?? [])];
 
@@ -44,7 +38,7 @@ internal static class QuorumReplicaSelection
     {
         var newest = Newest(monitor);
 
-        // If the sentinels know of no acknowledged write, the node with the most data is promoted, and checks itself whether it may lead.
+        // If the sentinels have no record that the shard ever acknowledged a write, they promote the node with the most data. That node then checks for itself whether it may lead the quorum.
         var isEstablished = monitor.MasterEpoch.IsEstablished;
         var members = isEstablished ? newest?.Members ?? [] : BootstrapMembers(monitor);
         var heard = monitor.Instances
@@ -74,14 +68,14 @@ internal static class QuorumReplicaSelection
             return WithMost(monitor, heard);
         }
 
-        // Every acknowledged write is on a majority. So a node has them all if no member of some majority, itself included, has more data.
+        // Every acknowledged write is stored on a majority of the quorum. So a node has all acknowledged writes if it belongs to some majority in which no member has more data than it does.
         return Prefer(monitor, heard, heard.Select(AmountOf).Order().ElementAt(newest.Majority - 1));
     }
 
     /// <summary>The preferred node to promote among the nodes with the most data.</summary>
     public static WatchedInstance WithMost(MonitorState monitor, List<WatchedInstance> nodes) => Prefer(monitor, nodes, nodes.Max(AmountOf));
 
-    /// <summary>A sort key for how much data a member has.</summary>
+    /// <summary>A sort key that orders the members of a quorum by how up to date their data is.</summary>
     public static (long Epoch, bool HasUnmarkedKeys, long Offset) AmountOf(WatchedInstance instance) =>
         (instance.Quorum!.Epoch, instance.Quorum.HasUnmarkedKeys, instance is WatchedReplica replica ? replica.Offset : ((WatchedMaster)instance).Offset);
 

@@ -15,7 +15,7 @@ public sealed record QuorumReport(string Name, long Epoch, bool IsWhole, IReadOn
     /// <summary>The node has not loaded its files yet, so its epoch and offset are meaningless.</summary>
     public bool IsLoading { get; init; }
 
-    /// <summary>The node has keys, but no master epoch that shows how recent they are.</summary>
+    /// <summary>The data node has keys, but has not recorded the epoch of the master that wrote them, so it is unknown how recent they are.</summary>
     public bool HasUnmarkedKeys { get; init; }
 
     /// <summary>The node is a master that cannot reach a majority of the members.</summary>
@@ -24,7 +24,7 @@ public sealed record QuorumReport(string Name, long Epoch, bool IsWhole, IReadOn
     /// <summary>The flags of the quorum report in INFO, each written only while it is set. Older versions ignore them.</summary>
     private string Flags => (IsLoading ? "loading=1," : "") + (HasUnmarkedKeys ? "unmarked_keys=1," : "") + (IsCutOff ? "cut_off=1," : "");
 
-    /// <summary>Reads INFO's field quorum_standing, <c>epoch=…,whole=…,name=…,members=… …</c>; null: there is no quorum.</summary>
+    /// <summary>Parses the INFO field quorum_standing (<c>epoch=…,whole=…,name=…,members=… …</c>). Returns null if it lists no members, which means that the node has no quorum.</summary>
     public static QuorumReport? TryRead(ReadOnlySpan<char> text)
     {
         var (name, epoch, isWhole, members) = ("", 0L, false, Array.Empty<string>());

@@ -19,7 +19,7 @@ internal sealed class PeerTracker(
 
     public long NextDeadline => _lastSent is null ? monitor.Now : monitor.NextBeat(_lastSentAt, PeriodMs);
 
-    /// <summary>Hellos leave together with the PINGs, so that a sentinel wakes once for both.</summary>
+    /// <summary>Hello messages are sent together with the PINGs, so that a sentinel wakes up only once for both.</summary>
     private long PeriodMs => failover.Phase == FailoverPhase.Leading
         ? Math.Min(LeadingHelloPeriodMs, monitor.HelloPeriodMs)
         : Math.Min(monitor.PingPeriodMs, monitor.HelloPeriodMs);
@@ -56,7 +56,7 @@ internal sealed class PeerTracker(
         monitor.Peers.Add(peer);
         monitor.Event(EventLevel.Notice, "+sentinel", peer.Details);
         monitor.Persist();
-        // Send the new peer our view at once.
+        // Send the newly discovered sentinel our hello message right away.
         monitor.Outbox.Add(new SendToPeerSentinel(id, Hello()));
         return peer;
     }
@@ -106,10 +106,7 @@ internal sealed class PeerTracker(
         YieldTo(hello);
     }
 
-    /// <summary>
-    /// Adopts a configuration that a node remembers, as if it came in a hello: all sentinels may have lost their state since. An unwatched master is not
-    /// adopted, because the shard may have been recreated on other nodes.
-    /// </summary>
+    /// <summary>Adopts a newer master address and config epoch that a data node remembers, as if another sentinel had announced them, because all sentinels may have lost their state. A master that this sentinel does not monitor is not adopted, because the shard may have been recreated on other nodes.</summary>
     public void OnRecalled(NewerConfigurationReported recalled)
     {
         if (recalled.ConfigEpoch <= monitor.ConfigEpoch || failover.IsRunning || schedule.ActiveLeader() is not null)
@@ -137,7 +134,7 @@ internal sealed class PeerTracker(
         configuration.SwitchTo(recalled.Master);
     }
 
-    /// <summary>A peer is about to become a candidate.</summary>
+    /// <summary>Handles another sentinel's notice that it is about to stand for election as failover leader.</summary>
     public void OnNotice(CandidacyNotice notice)
     {
         if (monitor.FindPeer(notice.SenderId) is not { } peer)
@@ -149,7 +146,7 @@ internal sealed class PeerTracker(
         peer.CandidacyHeardAt = monitor.Now;
     }
 
-    /// <summary>Sends the hello if it changed or is due. To be called at the end of every step.</summary>
+    /// <summary>Sends this sentinel's hello message to its peers if the message has changed or its period has elapsed. Call it after handling each event.</summary>
     public void SendHelloIfDue()
     {
         ForgetReplaced();
@@ -171,7 +168,7 @@ internal sealed class PeerTracker(
         monitor.CurrentEpoch,
         monitor.CurrentAddress,
         monitor.ConfigEpoch,
-        // A sentinel in TILT has no opinion, and one that cannot vote yet would only cause elections that fail.
+        // Do not report the master as down while this sentinel is in TILT mode, when its judgement is unreliable, or while it cannot vote yet, when the report would only cause elections that fail.
         monitor.Master.IsDown && !monitor.InTilt && !leases.IsWaitingOutPromise && monitor.CurrentAddress == monitor.Master.Address,
         monitor.Leader,
         monitor.LeaderEpoch,
@@ -184,9 +181,7 @@ internal sealed class PeerTracker(
         EndedRunId = leases.EndedRunId,
     };
 
-    /// <summary>
-    /// The replicas that this sentinel is connected to. The set is rebuilt only when it changes, because hellos are compared after every step.
-    /// </summary>
+    /// <summary>The replicas that this sentinel is connected to. The set is rebuilt only when it changes, because it is part of the hello message, which is checked for changes after every event.</summary>
     private AddressSet ConnectedReplicas()
     {
         var count = 0;
@@ -246,18 +241,14 @@ internal sealed class PeerTracker(
         }
 
         monitor.Master.IsConfirmed = true;
-        // Write the state to disk only if the master was never elected and the peer that confirms its address is already known. A newly discovered peer causes
-        // a write anyway, and an elected master counts as confirmed.
+        // Persist the confirmation of the master's address only if no failover has ever happened and the confirming sentinel is already known. Otherwise there is no need: a master chosen by failover counts as confirmed, and discovering a sentinel saves the state anyway.
         if (monitor.ConfigEpoch == 0 && monitor.FindPeer(hello.SenderId) is not null)
         {
             monitor.Persist();
         }
     }
 
-    /// <summary>
-    /// Logs two configurations with the same epoch, which only differing configured addresses can cause. Redis stays silent; here the warning repeats until a
-    /// failover or the reported roles resolve it.
-    /// </summary>
+    /// <summary>Warns that two sentinels name different masters in the same config epoch, which happens only if they were configured with different addresses. Unlike Redis, which is silent, this repeats the warning until a failover or the nodes' reported roles settle the conflict.</summary>
     private void Dispute(SentinelHello hello, PeerSentinel peer)
     {
         if (monitor.Now - _disputeLoggedAt < 10_000)
@@ -284,10 +275,7 @@ internal sealed class PeerTracker(
         }
     }
 
-    /// <summary>
-    /// With discovered voters, a new sentinel replaces the previous one at its address, as in Redis. The old one would never be marked down, because the new
-    /// one answers its PINGs.
-    /// </summary>
+    /// <summary>Removes any known sentinel at the address of a new one, as Redis does; used when the voters are discovered rather than configured. The old entry would never be marked down, because the new sentinel answers its PINGs.</summary>
     private void ForgetFormer(HostPort address)
     {
         while (monitor.Peers.Find(peer => peer.Address == address) is { } former)

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>A request of the sentinel's RESP port as text: small, rare, and passed between actors, so it is copied out of the buffer.</summary>
+/// <summary>The arguments of a request to the sentinel's RESP port, as strings. They are copied out of the receive buffer because they are passed between actors; such requests are small and rare.</summary>
 public sealed class SentinelArguments
 {
     private readonly string[] _items;
@@ -22,7 +22,7 @@ public sealed class SentinelArguments
     /// <summary>Creates a request from its arguments.</summary>
     public SentinelArguments(params string[] items) => _items = items;
 
-    /// <summary>The request's argument at an index that may count from the end.</summary>
+    /// <summary>The request's argument at the given index, which may be an index from the end such as <c>^1</c>.</summary>
     public string this[Index index] => _items[index];
 
     /// <summary>The number of arguments, including the command's name.</summary>

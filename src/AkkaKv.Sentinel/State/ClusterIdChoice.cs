@@ -13,7 +13,7 @@ namespace AkkaKv.Sentinel;
 /// </param>
 public sealed class ClusterIdChoice(string myId, IReadOnlyList<string> voters)
 {
-    /// <summary>Processes announce themselves every second, so all live ones have done so within this time.</summary>
+    /// <summary>How long to wait until all live processes have announced themselves, which each does every second.</summary>
     private const long SettleMs = 2_000;
 
     private const long SilenceMaxMs = 3_000;

@@ -24,20 +24,20 @@ public sealed record SentinelState(string MyId, IReadOnlyList<MasterState> Maste
     /// <summary>The state of a sentinel that starts for the first time.</summary>
     public static SentinelState New(string myId) => new(myId, [], []);
 
-    /// <summary>A copy with this master's entry replaced or added.</summary>
+    /// <summary>Returns a copy of the sentinel's state in which the given master's entry is added or replaced.</summary>
     public SentinelState With(MasterState master)
     {
         var masters = Masters.Where(known => known.Name != master.Name).Append(master).OrderBy(known => known.Name, StringComparer.Ordinal);
         return this with { Masters = [.. masters], Removed = [.. Removed.Where(name => name != master.Name)] };
     }
 
-    /// <summary>A copy without this master.</summary>
+    /// <summary>Returns a copy of the sentinel's state in which the named master is dropped and recorded as removed.</summary>
     public SentinelState Without(string masterName) => this with
     {
         Masters = [.. Masters.Where(known => known.Name != masterName)],
         Removed = [.. Removed.Where(name => name != masterName).Append(masterName)],
     };
 
-    /// <summary>The entry of a master; null when there is none.</summary>
+    /// <summary>Returns the saved state of the master with this name; null if there is none.</summary>
     public MasterState? Find(string masterName) => Masters.FirstOrDefault(known => known.Name == masterName);
 }

@@ -17,7 +17,7 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The longest wait without progress. It exceeds the time after which a master gives up a stalled slot move.</summary>
+    /// <summary>How long an <c>akkakv cluster</c> command waits without seeing progress. This is longer than a master takes to give up a stalled slot move.</summary>
     private static readonly TimeSpan StallMax = TimeSpan.FromSeconds(45);
 
     private readonly Dictionary<HostPort, RespClient> _clients = [];
@@ -71,7 +71,7 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
     }
 
     /// <summary>Polls and prints progress until the work is done. Returns false if it has stalled.</summary>
-    /// <param name="look">Returns the progress as text; null: the work is done.</param>
+    /// <param name="look">Returns the current progress as text, or null once the work is done.</param>
     public async Task<bool> FollowAsync(Func<Task<string?>> look)
     {
         var still = Stopwatch.StartNew();

@@ -15,7 +15,7 @@ internal static class TopologyReadinessCheck
     /// <summary>Extra timeout per master, because the work of sentinels and the router grows with their number.</summary>
     private static readonly TimeSpan TimeoutPerMaster = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>True if the process does what the plan expects of it. Never throws for a process that does not answer yet.</summary>
+    /// <summary>Whether a process of the local cluster is ready to serve in its planned role. Returns false, rather than throwing, if the process does not answer yet.</summary>
     public static Task<bool> IsReadyAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel) =>
         AskAsync(process, plan, cancel, async (client, deadline) => process.Role switch
     {
@@ -24,7 +24,7 @@ internal static class TopologyReadinessCheck
         _ => await IsDataNodeReadyAsync(client, plan, deadline).ConfigureAwait(false),
     });
 
-    /// <summary>True if the process has finished the part of its start that does not need all data nodes.</summary>
+    /// <summary>Whether a process of the local cluster has completed the part of its startup that does not depend on all data nodes being up.</summary>
     public static Task<bool> HasJoinedAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel) =>
         AskAsync(process, plan, cancel, (client, deadline) =>
         process.Role is LocalRole.Router or LocalRole.Sentinel ? Task.FromResult(true) : KnowsShardsAsync(client, plan, deadline));

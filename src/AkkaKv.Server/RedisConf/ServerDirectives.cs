@@ -29,9 +29,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     private readonly HashSet<string> _users = new(StringComparer.Ordinal);
     private RedisDirective? _lastSave;
 
-    /// <summary>
-    /// The last bind directive of the redis.conf, remembered only if it names no address. The next field likewise remembers a directive that sets port 0.
-    /// </summary>
+    /// <summary>The last <c>bind</c> directive of the redis.conf if it names no address; otherwise null. Likewise, <c>_portless</c> holds a directive that sets port 0.</summary>
     private RedisDirective? _emptyBind;
     private RedisDirective? _portless;
 
@@ -45,10 +43,10 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         }
     }
 
-    /// <summary>Applies the rules that concern the whole file, and adds Redis's defaults where they differ from ours.</summary>
+    /// <summary>Finishes translating a redis.conf: applies the rules that involve several directives, and adds Redis's defaults where they differ from ours.</summary>
     public void End()
     {
-        // Join cumulative directives once, at the end, because generated files may have many of them.
+        // Combine the repeatable directives (save, rename-command) only once, at the end, because a generated redis.conf may have many of them.
         if (_lastSave is { } save)
         {
             settings.Set("akkakv.persistence.save", string.Join(' ', _savePoints), save);
@@ -127,9 +125,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         }
     }
 
-    /// <summary>
-    /// Without a bind address only the Unix socket is opened, and without that the start is refused. In our own settings, port 0 would mean any free port.
-    /// </summary>
+    /// <summary>Turns off the TCP ports if the redis.conf has an empty <c>bind</c>, and refuses the configuration if it leaves neither a port nor a Unix socket. The check is needed because in AkkaKv's own settings port 0 would mean any free port.</summary>
     private void CheckListens()
     {
         if (_emptyBind is not null)
@@ -214,7 +210,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         return null;
     }
 
-    /// <summary>Each rename-command sees the command names that the earlier ones have left.</summary>
+    /// <summary>Applies a rename-command directive. Names are resolved after the earlier rename-command directives have been applied.</summary>
     private string? Rename(string command, string name)
     {
         if (_commands.Find(Encoding.UTF8.GetBytes(command)) is not { } row)

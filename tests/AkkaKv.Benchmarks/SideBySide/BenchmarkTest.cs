@@ -1,6 +1,6 @@
 namespace AkkaKv.Benchmarks.SideBySide;
 
-/// <summary>A test for the modes that drive their servers with redis-benchmark.</summary>
+/// <summary>A test case for the benchmarks that generate their load with redis-benchmark.</summary>
 /// <param name="Name">The test's label in result tables.</param>
 /// <param name="Arguments">The redis-benchmark arguments that run the test.</param>
 internal sealed record BenchmarkTest(string Name, string[] Arguments)

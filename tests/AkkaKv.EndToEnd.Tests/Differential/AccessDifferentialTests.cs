@@ -7,12 +7,12 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Random users and rules: compares their descriptions, logins and refusals.</summary>
+/// <summary>Creates random ACL users and rules on AkkaKv and on a reference server, and compares how both describe the users, accept logins and refuse commands.</summary>
 public sealed class AccessDifferentialTests
 {
     private const int StepsPerSeed = 1500;
 
-    /// <summary>Commands of later versions and of modules, which this Redis does not show.</summary>
+    /// <summary>The commands that Redis 7.0.15 does not list in ACL rules, because they belong to later versions or to modules.</summary>
     private static readonly HashSet<string> LaterCommands = CommandTable.Default.RowsAndSubcommands
         .Where(row => row.Module is not null || Version.Parse(row.Since) > new Version(7, 0, 15))
         .Select(row => row.FullName)
@@ -98,7 +98,7 @@ public sealed class AccessDifferentialTests
         }
     }
 
-    /// <summary>Redis 7.0 lists commands outside any category in hash table order, and HELLO includes the client's id.</summary>
+    /// <summary>Normalises a reply for comparison. This is needed because Redis 7.0 lists a user's individual command rules in hash table order, and the reply to HELLO includes the client's id.</summary>
     private static string Comparable(ReferenceServer peer, Request request, byte[] reply)
     {
         if (request.Name == "HELLO")

@@ -82,7 +82,7 @@ internal sealed class ArgumentPool(Random random, ReferenceServer? peer = null)
         return bytes;
     }
 
-    /// <summary>A bit offset that takes no more than a few kilobytes, or is refused.</summary>
+    /// <summary>Generates a bit offset that is either invalid or small enough to need at most a few kilobytes of string.</summary>
     public byte[] BitOffset() => Bytes(Pick<string>(
         Random.Next(0, 64).ToString(CultureInfo.InvariantCulture),
         Random.Next(0, 9000).ToString(CultureInfo.InvariantCulture),

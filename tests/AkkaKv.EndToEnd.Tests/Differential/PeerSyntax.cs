@@ -36,7 +36,7 @@ internal static class PeerSyntax
         }
         else if (name == "BITCOUNT" && arguments.Count == 3 && DecimalNumber.TryParse(arguments[2], out _) != (peer == ReferenceServer.Valkey))
         {
-            // Add the end of the range. Only Valkey accepts a start without an end, and its error for an invalid start differs from Redis's.
+            // Give BITCOUNT an end argument. Only Valkey accepts a start without an end, and its error for an invalid start differs from Redis's.
             arguments.Add("-1"u8.ToArray());
         }
         else if (name == "LSET" && arguments.Count > 2 && peer != ReferenceServer.Redis70 && DecimalNumber.TryParse(arguments[2], out long index)

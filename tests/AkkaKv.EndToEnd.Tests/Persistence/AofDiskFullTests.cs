@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Persistence;
 
-/// <summary>A node whose disk is full: a small file system of its own, where this user may mount one.</summary>
+/// <summary>Tests a node whose disk is full. The node gets a small file system of its own, so the tests run only where the current user may mount one.</summary>
 public sealed class AofDiskFullTests
 {
     [SmallDiskFact]
@@ -21,7 +21,7 @@ public sealed class AofDiskFullTests
         var error = "";
         await Eventually.TrueAsync("a full disk", async () =>
         {
-            // Near its limit, such a file system accepts or refuses writes unpredictably.
+            // Keep writing until the error persists, because the nearly full test file system accepts or refuses writes unpredictably.
             while (await connection.CallAsync("SET", $"key:{acknowledged}", value) is var reply)
             {
                 if (reply.IsError)
@@ -49,7 +49,7 @@ public sealed class AofDiskFullTests
         Assert.Equal(digest, await AofFolder.DigestAsync(node.Port));
         Assert.Equal(10_000, (await node.CallAsync("STRLEN", $"key:{acknowledged - 1}")).Integer);
 
-        // A rewrite that finds no room leaves everything as it was.
+        // An append-only file rewrite that runs out of disk space must leave the existing files intact.
         await File.WriteAllBytesAsync(ballast, new byte[Math.Max(0, disk.FreeBytes - 200_000)]);
         await node.CallAsync("BGREWRITEAOF");
         Assert.Equal("err", await AofFolder.RewrittenAsync(node.Port));

@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.EndToEnd.Tests.Released;
 
-/// <summary>A cluster of the last release, two shards with a quorum, is replaced process by process while clients count through the router.</summary>
+/// <summary>Upgrades a cluster that runs the last release (two shards with quorum writes) one process at a time, while clients increment counters through the router.</summary>
 public sealed class RollingUpgradeTests : IAsyncLifetime
 {
     private static readonly string? ReleasedProgram = Environment.GetEnvironmentVariable("RELEASED_PROGRAM");
@@ -15,7 +15,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        // Stopped masters hand over; a busy machine must not cause other failovers.
+        // Use a long down-after, so that a busy test machine causes no unplanned failovers. Stopping a master does not depend on it, because the master hands over its role first.
         _cluster = await LocalCluster.StartShardsAsync(ReleasedProgram!, shards: 2, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=3s");
         _routerPort = _cluster.RouterPort;
         await _clients.UseAsync(_routerPort);
@@ -68,7 +68,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         int[] replicas = [.. PortsOf(shard).Where(port => port != master)];
         foreach (var port in (int[])[replicas[0], master, replicas[1]])
         {
-            // A master of the last release may stop before the router has heard of its successor, so it hands over first.
+            // Fail over before stopping a master, because a master that runs the last release may exit before the router has learned of its successor.
             await HandOverAsync(shard, port);
             await UpgradeAsync(port);
             await WaitForWholeQuorumAsync(shard);
@@ -90,7 +90,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     private Task WaitForWholeQuorumAsync(int shard) => Eventually.TrueAsync($"three nodes in the quorum of shard {shard + 1}", async () =>
         await RespConnection.InfoAsync(await MasterOfAsync(shard), "replication", "quorum_nodes_present") == "3/3");
 
-    /// <summary>A router's clients lose their connections with it, so the new one starts beside the old one.</summary>
+    /// <summary>Stopping a router disconnects its clients, so start the upgraded router and move the clients to it before stopping the old one.</summary>
     private async Task UpgradeRouterAsync()
     {
         var port = FreePorts.Block(3);

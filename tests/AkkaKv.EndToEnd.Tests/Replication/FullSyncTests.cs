@@ -60,7 +60,7 @@ public sealed class FullSyncTests
         await Eventually.TrueAsync("the snapshot has begun", async () =>
             (await master.InfoAsync("replication", "slave0"))?.Contains("send_bulk", StringComparison.Ordinal) == true);
 
-        // Values that the snapshot has not reached yet are preserved for it. That is most of them, because the snapshot waits for the replica.
+        // Overwriting a key makes the master keep its old value if the snapshot has not reached it yet. That applies to most keys, because the snapshot is waiting for the slow replica.
         for (var index = 0; index < 400; index++)
         {
             Assert.Equal("OK", (await client.CallAsync("SET", $"key:{index}", "changed")).Text);
@@ -68,7 +68,7 @@ public sealed class FullSyncTests
 
         Assert.InRange(long.Parse((await master.InfoAsync("memory", "used_memory_snapshots"))!), 10_000_000, 45_000_000);
 
-        // The snapshot must contain each original value once, followed by the end mark.
+        // The snapshot must contain each original value once, followed by the EOF delimiter of the diskless transfer.
         var (received, mark) = (0L, "");
         var buffer = new byte[1 << 20];
         var tail = "";

@@ -2,10 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Sentinel;
 
-/// <summary>
-/// Sentinels as processes that are started as Redis's usually are: each knows its port and where the master is, and nothing of the others. Ours come first,
-/// then real redis-sentinels.
-/// </summary>
+/// <summary>Runs sentinel processes configured the way Redis Sentinels usually are: each knows only its own port and the master's address, not the other sentinels. The first ports belong to AkkaKv sentinels, the rest to real redis-sentinel processes.</summary>
 internal sealed class StandaloneSentinelProcesses : IDisposable
 {
     private readonly TestDirectory _directory = new();

@@ -104,7 +104,7 @@ public sealed class CheckpointTests(ITestOutputHelper output) : BackupTest(outpu
         return link;
     }
 
-    /// <summary>Sends a command and waits a moment. The list gets the reply when it comes.</summary>
+    /// <summary>Sends a command and runs the simulation briefly. Returns a list to which the reply is added when it arrives.</summary>
     private List<RespValue> Begin(ClientLink link, params string[] command)
     {
         var replies = new List<RespValue>();

@@ -24,7 +24,7 @@ internal sealed class ProcessLifetime(EventQueue queue)
     /// </summary>
     public long NowNs => Math.Max(queue.NowUs * 1000, _busyUntilNs);
 
-    /// <summary>Uses processor time. The next event waits until it has passed.</summary>
+    /// <summary>Simulates the use of CPU time: the process handles its next event only after this time has passed.</summary>
     public void Spend(long nanoseconds) => _busyUntilNs = NowNs + nanoseconds;
 
     public void After(long delayUs, Action action) => queue.After(delayUs, () => Deliver(action));

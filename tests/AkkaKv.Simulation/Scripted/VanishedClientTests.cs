@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>As with Redis, what a client has sent before it went away is executed.</summary>
+/// <summary>Tests that, as in Redis, the requests that a client sent before it disconnected are still executed.</summary>
 public sealed class VanishedClientTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Fact]

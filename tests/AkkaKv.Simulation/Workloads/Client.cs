@@ -32,7 +32,7 @@ internal sealed class Client
     /// <summary>The connection of the last request; null if the client has dropped it.</summary>
     public ClientLink? Link { get; private set; }
 
-    /// <summary>Whether the next request uses the connection of the last one.</summary>
+    /// <summary>Whether the simulated client's connection is still open, so that its next request reuses it.</summary>
     public bool IsConnected => Link is { IsOpen: true };
 
     /// <summary>Extra time added to the client's timeout, for requests that block or have long replies.</summary>

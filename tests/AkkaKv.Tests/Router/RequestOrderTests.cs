@@ -82,7 +82,7 @@ public sealed class RequestOrderTests() : RouterTest(shards: 1)
         Assert.Equal("2|OK|3", Client.Read());
     }
 
-    /// <summary>The master has lost its lease, and gets it back in the middle of a pipeline.</summary>
+    /// <summary>Makes the master refuse requests, as if it had lost its lease, until the given request of the pipeline arrives.</summary>
     private void RefuseUntil(string request)
     {
         var replication = World.Master.Node.Replication;

@@ -7,7 +7,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>When changes of a sentinel's state count as durable, while they are written on another thread.</summary>
+/// <summary>Tests at which point a change of a sentinel's state counts as durable, given that the state is written to disk on another thread.</summary>
 public sealed class SentinelStateJournalTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("akkakv-journal-");

@@ -54,7 +54,7 @@ internal static class PartialSort
     {
         Swap(items, 0, Pivot(items, compare));
 
-        // Elements equal to the pivot are first collected at both ends.
+        // During partitioning, elements equal to the pivot are first collected at both ends of the range.
         int equalEnd = 1, low = 1, high = items.Length - 1, equalStart = items.Length - 1;
         while (true)
         {

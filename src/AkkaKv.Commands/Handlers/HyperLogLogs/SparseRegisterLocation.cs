@@ -1,13 +1,13 @@
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
-/// <summary>The location of a register in the sparse encoding. Offsets count from the end of the header.</summary>
-/// <param name="At">The offset of the run that holds the register.</param>
-/// <param name="Previous">The offset of the previous run; for the first run, its own offset.</param>
-/// <param name="FirstRegister">The first register of the run.</param>
-/// <param name="Run">The run of equal registers that contains the register.</param>
+/// <summary>The location of a register in a HyperLogLog's sparse encoding. Offsets count from the end of the HyperLogLog's header.</summary>
+/// <param name="At">The byte offset of the run that contains the HyperLogLog register.</param>
+/// <param name="Previous">The byte offset of the preceding run of HyperLogLog registers; for the first run, its own offset.</param>
+/// <param name="FirstRegister">The index of the first HyperLogLog register in the run of equal registers.</param>
+/// <param name="Run">The run of equal values in the sparse HyperLogLog that contains the register.</param>
 internal readonly record struct SparseRegisterLocation(int At, int Previous, int FirstRegister, SparseRegisterRun Run)
 {
-    /// <summary>Finds a register. Returns false if the runs are truncated, which means that the value is corrupt.</summary>
+    /// <summary>Finds a register in a sparse HyperLogLog. Returns false if the run-length encoding is truncated, which means that the value is corrupt.</summary>
     public static bool TryFind(ReadOnlySpan<byte> runs, int register, out SparseRegisterLocation position)
     {
         int at = 0;

@@ -1,9 +1,6 @@
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
-/// <summary>
-/// The sparse encoding, which stores the registers as runs (<see cref="SparseRegisterRun"/>) while a value has few elements. Runs are split and merged exactly
-/// as in Redis, so the same elements give the same bytes. The methods work on the bytes after the header.
-/// </summary>
+/// <summary>The sparse encoding of a HyperLogLog with few elements, which stores its registers as runs of equal values (<see cref="SparseRegisterRun"/>). Runs are split and merged exactly as in Redis, so the same elements give the same bytes. The methods work on the bytes after the header.</summary>
 internal static class SparseRegisters
 {
     /// <summary>The size in bytes of an empty HyperLogLog's sparse registers.</summary>
@@ -15,22 +12,19 @@ internal static class SparseRegisters
     /// </summary>
     public const int MaxGrowth = 3;
 
-    // The most bytes that replace a run when it is split: three runs in five bytes.
+    // The maximum size in bytes of the up to three runs that result from splitting one run of a sparse HyperLogLog.
     private const int MaxDivided = 5;
 
-    // The number of runs that are checked for merging after a change.
+    // How many runs of a sparse HyperLogLog are checked for merging after a register has changed.
     private const int JoinedRuns = 5;
 
     /// <summary>Writes the sparse registers of an empty HyperLogLog.</summary>
     public static void WriteEmpty(Span<byte> runs) => SparseRegisterRun.WriteZeros(runs, HyperLogLogFormat.RegisterCount);
 
-    /// <summary>
-    /// Raises the register at <paramref name="position"/>, which is below <paramref name="value"/>, and returns the new length of the runs; -1 when the value
-    /// must become dense instead, because it would be longer than <paramref name="maxLength"/>. Nothing has changed then.
-    /// </summary>
+    /// <summary>Raises the HyperLogLog register at <paramref name="position"/> to the higher <paramref name="value"/>, and returns the new length of the sparse encoding. If that would exceed <paramref name="maxLength"/>, changes nothing and returns -1; the HyperLogLog must then be converted to the dense encoding.</summary>
     /// <param name="buffer">The run-length encoded registers, followed by <see cref="MaxGrowth"/> spare bytes.</param>
     /// <param name="length">The current length of the encoded runs in bytes.</param>
-    /// <param name="position">The register's location among the runs.</param>
+    /// <param name="position">Where the register is in the run-length encoding of the HyperLogLog.</param>
     /// <param name="register">The index of the register to raise.</param>
     /// <param name="value">The new value, at most <see cref="SparseRegisterRun.MaxValue"/>.</param>
     /// <param name="maxLength">The maximum length in bytes of the run-length encoded registers.</param>
@@ -55,7 +49,7 @@ internal static class SparseRegisters
         return Join(buffer, length + growth, position.Previous);
     }
 
-    /// <summary>Writes all registers in the dense form into <paramref name="dense"/>, which is zero; false when the runs do not cover them exactly.</summary>
+    /// <summary>Converts a sparse HyperLogLog's registers to the dense encoding in <paramref name="dense"/>, which must be zeroed. Returns false if the sparse runs do not cover all registers exactly.</summary>
     public static bool TryWriteDense(ReadOnlySpan<byte> runs, Span<byte> dense)
     {
         int register = 0;
@@ -79,10 +73,7 @@ internal static class SparseRegisters
         return register == HyperLogLogFormat.RegisterCount;
     }
 
-    /// <summary>
-    /// Merges the runs into <paramref name="maxima"/> (one byte per register), keeping the greater value of each. Returns false unless the runs cover all
-    /// registers exactly.
-    /// </summary>
+    /// <summary>Merges a sparse HyperLogLog into <paramref name="maxima"/> (one byte per register), keeping the greater value of each register. Returns false unless the sparse runs cover all registers exactly.</summary>
     public static bool TryMergeInto(ReadOnlySpan<byte> runs, Span<byte> maxima)
     {
         int register = 0;
@@ -106,7 +97,7 @@ internal static class SparseRegisters
         return register == HyperLogLogFormat.RegisterCount;
     }
 
-    /// <summary>Counts how many registers have each value; false when the runs do not cover all registers exactly.</summary>
+    /// <summary>Builds a histogram of the register values of a sparse HyperLogLog. Returns false if its runs do not cover all registers exactly.</summary>
     public static bool TryCountValues(ReadOnlySpan<byte> runs, Span<int> histogram)
     {
         long register = 0;
@@ -124,7 +115,7 @@ internal static class SparseRegisters
     private static int WriteRun(Span<byte> bytes, byte value, int length) =>
         value == 0 ? SparseRegisterRun.WriteZeros(bytes, length) : SparseRegisterRun.WriteValue(bytes, value, length);
 
-    /// <summary>Merges adjacent runs of equal value near the change, up to the maximum run length. Returns the new length.</summary>
+    /// <summary>Merges adjacent runs of HyperLogLog registers with equal values near a changed register, up to the maximum run length. Returns the new length of the encoding in bytes.</summary>
     private static int Join(Span<byte> runs, int length, int from)
     {
         int at = from;
@@ -136,7 +127,7 @@ internal static class SparseRegisters
                 SparseRegisterRun next = SparseRegisterRun.Read(runs[..length], at + 1);
                 if (next.Value == run.Value && run.Length + next.Length <= SparseRegisterRun.MaxValueLength)
                 {
-                    // The merged run may also merge with the next one, so it is checked again.
+                    // Do not advance, because the merged run of HyperLogLog registers may also merge with the run after it.
                     SparseRegisterRun.WriteValue(runs[(at + 1)..], run.Value, run.Length + next.Length);
                     runs[(at + 1)..length].CopyTo(runs[at..]);
                     length--;

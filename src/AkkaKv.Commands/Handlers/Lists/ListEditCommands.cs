@@ -92,8 +92,7 @@ internal static class ListEditCommands
             return;
         }
 
-        // Redis 8 refuses the smallest 64-bit count, which it cannot negate. A replica must still execute it for an older master. Our replicas get the count 0,
-        // which also removes all matches.
+        // Redis 8 refuses LREM with the smallest 64-bit count, which it cannot negate. A replica must still accept that count from an older master. To our own replicas it is propagated as 0, which also removes all matches.
         if (count == long.MinValue && context.Settings.RepliesAsRedis8 && !context.IsReplicated)
         {
             context.Reply.Error(NotNegatable);
@@ -171,7 +170,7 @@ internal static class ListEditCommands
         }
         else
         {
-            // Nothing is propagated, but as in Redis the key still counts as changed for WATCH and client tracking.
+            // An LTRIM that removes nothing is not propagated, but as in Redis the key still counts as changed for WATCH and client tracking.
             context.Engine.KeyChanges.KeyChanged(context.Session, context.Database, key);
         }
 

@@ -20,7 +20,7 @@ internal static class CheckpointCommands
         }
         else if (context.Session.Router is not null)
         {
-            // A checkpoint started with CHECKPOINT MARK belongs to one connection, but a router's clients share connections.
+            // Refuse CHECKPOINT MARK through a router: the checkpoint belongs to one connection, but a router's clients share their connections to the master.
             context.Reply.Error("ERR Send CHECKPOINT MARK to a master, not to a router; CHECKPOINT NODES lists the nodes"u8);
         }
         else

@@ -10,7 +10,7 @@ namespace AkkaKv.Commands.Handlers.Sets;
 /// </summary>
 internal static class RandomMemberCommand
 {
-    // When at least 1/n of the set is wanted, one pass over it is faster than drawing members one by one.
+    // The n for which SRANDMEMBER switches strategy: if more than 1/n of the set is requested, one pass over the set is faster than drawing members one by one.
     private const int WalkFromShare = 3;
 
     /// <summary>Runs SRANDMEMBER.</summary>
@@ -87,9 +87,7 @@ internal static class RandomMemberCommand
         }
     }
 
-    /// <summary>
-    /// Walks the set and takes each member with the probability that makes all selections of this size equally likely (selection sampling, Knuth 3.4.2 S).
-    /// </summary>
+    /// <summary>Replies with a random subset of the set's members in one pass, such that all subsets of the requested size are equally likely (selection sampling, Knuth 3.4.2 S).</summary>
     private static void ReplyPartOfAll(CommandContext context, SetView set, long count)
     {
         long left = set.Count;
@@ -103,7 +101,7 @@ internal static class RandomMemberCommand
         }
     }
 
-    /// <summary>Draws until it has enough distinct members, which it tracks in a temporary set in the database's memory.</summary>
+    /// <summary>Replies with distinct random members of the set, drawing until it has enough. The members drawn so far are kept in a temporary set in the database's memory.</summary>
     private static void DrawDifferent(CommandContext context, SetView set, long count)
     {
         using SetBuilder drawn = context.Database.BuildSet();

@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// <summary>XREAD and XREADGROUP.</summary>
 internal static class StreamReadCommands
 {
-    // Up to this many streams, the ids need no heap allocation.
+    // XREAD and XREADGROUP keep the start ids on the stack for up to this many streams.
     private const int FewStreams = 16;
 
     /// <summary>XREAD [COUNT n] [BLOCK ms] STREAMS key… id….</summary>
@@ -17,7 +17,7 @@ internal static class StreamReadCommands
     /// <summary>XREADGROUP GROUP group consumer [COUNT n] [BLOCK ms] [CLAIM ms] [NOACK] STREAMS key… id….</summary>
     public static void ReadForGroup(CommandContext context) => Read(context, isForGroup: true);
 
-    /// <summary>Writes a stream's key and its entries after an id. For a group, records the deliveries.</summary>
+    /// <summary>Writes one stream's part of an XREAD or XREADGROUP reply: its key and its entries after the given id. For XREADGROUP, also records the entries as delivered.</summary>
     internal static void ReplyStream(
         CommandContext context, in StreamReadRequest request, ReadOnlySpan<byte> key, Entry entry, StreamId behind, bool isHistory, long count)
     {
@@ -51,7 +51,7 @@ internal static class StreamReadCommands
         context.SignalChanged();
     }
 
-    /// <summary>Replies with the entries after the ids. If there are none, writes nothing and returns false.</summary>
+    /// <summary>Replies with each stream's entries after its start id. If no stream has any, writes nothing and returns false.</summary>
     internal static bool TryReply(CommandContext context, StreamReadRequest request, ReadOnlySpan<StreamId> ids)
     {
         UnfinishedAggregateReply streams = default;
@@ -62,7 +62,7 @@ internal static class StreamReadCommands
             Entry entry = context.LookupRead(key);
             bool isHistory = request.IsForGroup && ids[i] != StreamId.Max;
 
-            // As in Redis, reading the history of one stream also turns CLAIM off for the streams after it.
+            // As in Redis, once XREADGROUP rereads a consumer's pending entries of one stream, the CLAIM option is also ignored for the streams after it.
             request.Claims &= !isHistory;
             if (!entry.Exists || !HasSomething(context, request, key, entry, ids[i]))
             {
@@ -103,7 +103,7 @@ internal static class StreamReadCommands
     {
         if (isForGroup)
         {
-            // The deliveries are propagated instead of the command.
+            // XREADGROUP itself is not propagated to replicas; its changes to the consumer group are propagated instead.
             context.PropagateNothing();
         }
 
@@ -120,7 +120,7 @@ internal static class StreamReadCommands
         }
     }
 
-    /// <summary>Whether a stream can be answered without blocking. Since Redis 7.2 this check also creates the consumer.</summary>
+    /// <summary>Whether XREAD or XREADGROUP can reply for this stream without blocking. As in Redis 7.2 and later, the check may also create the consumer.</summary>
     private static bool HasSomething(CommandContext context, in StreamReadRequest request, ReadOnlySpan<byte> key, Entry entry, StreamId behind)
     {
         StreamView view = context.Database.ReadStream(entry);

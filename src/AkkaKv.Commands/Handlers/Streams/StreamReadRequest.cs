@@ -34,10 +34,10 @@ internal struct StreamReadRequest
     /// <summary>The argument index of the first stream key.</summary>
     public int FirstKey;
 
-    /// <summary>The number of stream keys, which equals the number of ids.</summary>
+    /// <summary>The number of stream keys in the XREAD or XREADGROUP request, which equals the number of ids.</summary>
     public int KeyCount;
 
-    /// <summary>Parses all arguments except the ids. On failure the error is written.</summary>
+    /// <summary>Parses all arguments of XREAD or XREADGROUP except the stream ids. On failure, writes the error reply and returns false.</summary>
     public static bool TryRead(CommandContext context, bool isForGroup, out StreamReadRequest request)
     {
         request = new StreamReadRequest { IsForGroup = isForGroup };

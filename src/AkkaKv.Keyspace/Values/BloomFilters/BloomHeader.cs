@@ -30,7 +30,7 @@ internal struct BloomHeader
     public BloomOptions Options;
     public uint Expansion;
 
-    /// <summary>Bytes of the filter that this header and <paramref name="layers"/> describe; -1 if they contradict each other or exceed a limit.</summary>
+    /// <summary>The size in bytes of the Bloom filter that this header and <paramref name="layers"/> describe; -1 if they are inconsistent or exceed a limit.</summary>
     public readonly long Measure(ReadOnlySpan<BloomLayer> layers)
     {
         const BloomOptions known = BloomOptions.ExactSize | BloomOptions.WideHash | BloomOptions.NonScaling;

@@ -42,7 +42,7 @@ public readonly unsafe struct CuckooView
     /// <summary>Whether the cuckoo filter reports an item as present. False positives are possible.</summary>
     public bool Contains(ReadOnlySpan<byte> item) => Contains(CuckooItem.Of(item));
 
-    /// <summary>An upper bound on how often the filter holds the item.</summary>
+    /// <summary>An upper bound on how many copies of the item the cuckoo filter holds.</summary>
     public long CountOf(ReadOnlySpan<byte> item)
     {
         var hashed = CuckooItem.Of(item);
@@ -55,7 +55,7 @@ public readonly unsafe struct CuckooView
         return count;
     }
 
-    /// <summary>The bytes from <paramref name="offset"/>, counted across all layers, to the end of that layer; empty if the offset is out of range.</summary>
+    /// <summary>Returns the cuckoo filter's bytes from <paramref name="offset"/> to the end of the sub-filter that contains that offset. The offset counts across all sub-filters; if it is out of range, the result is empty.</summary>
     public ReadOnlySpan<byte> DataFrom(long offset) => _root->Chain.From(offset);
 
     internal ReadOnlySpan<byte> DataOf(int index) => _root->Chain.Layers[index].Bytes;

@@ -8,10 +8,10 @@ internal static class JsonEscapes
     /// <summary>Bytes of the longest escape, <c>\u001f</c>.</summary>
     public const int LongestEscape = 6;
 
-    /// <summary>The quote, the backslash and the control characters.</summary>
+    /// <summary>The bytes that must be escaped in a JSON string: the quote, the backslash and the control characters.</summary>
     public static readonly SearchValues<byte> Needed = SearchValues.Create([(byte)'"', (byte)'\\', .. Enumerable.Range(0, ' ').Select(code => (byte)code)]);
 
-    /// <summary>The letter that stands for a byte after a backslash; 0 if the byte needs the long form.</summary>
+    /// <summary>The letter of a byte's short JSON escape, such as n for a line feed; 0 if the byte needs a <c>\u</c> escape.</summary>
     public static byte LetterOf(byte code) => code switch
     {
         (byte)'"' or (byte)'\\' => code,
@@ -23,7 +23,7 @@ internal static class JsonEscapes
         _ => 0,
     };
 
-    /// <summary>The byte that a letter after a backslash stands for; -1 if none.</summary>
+    /// <summary>The byte that a JSON escape's letter stands for, such as a line feed for n; -1 if the letter is not a short escape.</summary>
     public static int CodeOf(byte letter) => letter switch
     {
         (byte)'"' or (byte)'\\' or (byte)'/' => letter,
@@ -35,7 +35,7 @@ internal static class JsonEscapes
         _ => -1,
     };
 
-    /// <summary>Bytes of a string in JSON text, without its quotes.</summary>
+    /// <summary>The length in bytes of a string after JSON escaping, not counting the quotes.</summary>
     public static long EscapedLength(ReadOnlySpan<byte> text)
     {
         long length = text.Length;

@@ -9,12 +9,12 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// </summary>
 internal static class ScoreText
 {
-    /// <summary>Bytes that are enough for any score.</summary>
+    /// <summary>The size in bytes of a buffer that can hold any sorted set score as text.</summary>
     public const int MaxLength = 32;
 
     private const double WholeLimit = 1L << 62;
 
-    /// <summary>The element that stands for a score; its text is in <paramref name="scratch"/>, of <see cref="MaxLength"/> bytes.</summary>
+    /// <summary>Encodes a sorted set score as a listpack element. If the encoding is text, it is written to <paramref name="scratch"/>, which must have <see cref="MaxLength"/> bytes.</summary>
     public static Element Write(double score, Span<byte> scratch)
     {
         Debug.Assert(!double.IsNaN(score));
@@ -34,7 +34,7 @@ internal static class ScoreText
         return new Element(scratch[..length]);
     }
 
-    /// <summary>The score that an element encodes. Invalid text, which no sorted set contains, reads as 0, as in Redis.</summary>
+    /// <summary>Decodes a sorted set score from a listpack element. As in Redis, invalid text reads as 0, although no sorted set contains any.</summary>
     public static double Read(Element element)
     {
         if (element.IsInteger)

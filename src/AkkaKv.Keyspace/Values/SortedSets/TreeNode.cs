@@ -6,17 +6,14 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>
-/// A node of the tree: a header and an ordered row of slots, <see cref="TreeSlot"/> in a leaf, <see cref="BranchSlot"/> in a branch. Leaves are
-/// linked in order.
-/// </summary>
+/// <summary>A node of a sorted set's B+ tree: a header and a sorted array of entries, <see cref="TreeSlot"/> in a leaf and <see cref="BranchSlot"/> in an inner node. The leaves form an ordered linked list.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct TreeNode
 {
-    /// <summary>The capacity of a leaf in a tree of several nodes. With its header, such a leaf exactly fills a 920-byte slab block.</summary>
+    /// <summary>The capacity of a leaf in a B+ tree with more than one node. With its header, such a leaf exactly fills a 920-byte slab block.</summary>
     public const int LeafCapacity = 64;
 
-    /// <summary>The most children of a branch, which then fills the same 920-byte slab block as a leaf.</summary>
+    /// <summary>The maximum number of children of an inner B+ tree node, which then fills the same 920-byte slab block as a leaf.</summary>
     public const int BranchCapacity = 32;
 
     private const int HeaderSize = 24;
@@ -34,29 +31,29 @@ internal unsafe struct TreeNode
     private byte _slotSize;
     private byte _sizeClass;
 
-    /// <summary>The number of the tree node's slots that are in use.</summary>
+    /// <summary>The number of entries in this B+ tree node.</summary>
     public readonly int Count => _count;
 
-    /// <summary>The number of slots that fit into the tree node.</summary>
+    /// <summary>The maximum number of entries in this B+ tree node.</summary>
     public readonly int Capacity => _capacity;
 
     public readonly bool IsFull => _count == _capacity;
 
     public readonly bool IsLeaf => _slotSize == TreeSlot.Size;
 
-    // Nodes are always in native memory, so nothing needs to be pinned.
+    // B+ tree nodes are always in native memory, so taking their address needs no pinning.
     private byte* Slots => (byte*)Unsafe.AsPointer(ref this) + HeaderSize;
 
-    /// <summary>Allocates an empty leaf, linked to nothing.</summary>
+    /// <summary>Allocates an empty B+ tree leaf that is not yet linked to other leaves.</summary>
     public static TreeNode* CreateLeaf(NativeHeap heap, int capacity) => Create(heap, capacity, TreeSlot.Size);
 
-    /// <summary>Allocates an empty branch.</summary>
+    /// <summary>Allocates an empty inner node of the B+ tree.</summary>
     public static TreeNode* CreateBranch(NativeHeap heap) => Create(heap, BranchCapacity, BranchSlot.Size);
 
-    /// <summary>Frees the node, but nothing below it.</summary>
+    /// <summary>Frees this B+ tree node, but not its children or elements.</summary>
     public void Free(NativeHeap heap) => heap.Free((byte*)Unsafe.AsPointer(ref this), _sizeClass);
 
-    /// <summary>Gets a slot of the tree node. In a branch, the slot holds the first element of a child's subtree.</summary>
+    /// <summary>Gets the entry at an index of this B+ tree node. In an inner node, the entry holds the first element of a child's subtree.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public TreeSlot* At(int index)
     {
@@ -64,7 +61,7 @@ internal unsafe struct TreeNode
         return (TreeSlot*)(Slots + (index * _slotSize));
     }
 
-    /// <summary>Gets a branch node's slot for the child at an index.</summary>
+    /// <summary>Gets an inner B+ tree node's entry for the child at an index.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public BranchSlot* ChildAt(int index)
     {
@@ -72,7 +69,7 @@ internal unsafe struct TreeNode
         return (BranchSlot*)(Slots + (index * BranchSlot.Size));
     }
 
-    /// <summary>Counts the tree node's slots that sort before a bound.</summary>
+    /// <summary>Counts the entries of this B+ tree node that sort before the given bound.</summary>
     public int Below<TBound>(TBound bound, int from = 0)
         where TBound : struct, ITreeBound, allows ref struct
     {
@@ -111,7 +108,7 @@ internal unsafe struct TreeNode
         return low;
     }
 
-    /// <summary>The child that holds the last element before a bound, or the first child if there is no such element.</summary>
+    /// <summary>The index of the child of this B+ tree node whose subtree holds the last element before the given bound; 0 if there is no such element.</summary>
     public int ChildFor<TBound>(TBound bound)
         where TBound : struct, ITreeBound, allows ref struct
     {
@@ -128,14 +125,14 @@ internal unsafe struct TreeNode
         *At(index) = slot;
     }
 
-    /// <summary>Puts a child into a branch that is not full.</summary>
+    /// <summary>Inserts a child into an inner B+ tree node that is not full.</summary>
     public void Insert(int index, BranchSlot slot)
     {
         Open(index, 1);
         *ChildAt(index) = slot;
     }
 
-    /// <summary>Removes a slot from the tree node.</summary>
+    /// <summary>Removes the entry at an index from this B+ tree node.</summary>
     public void Remove(int index) => Close(index, 1);
 
     /// <summary>Counts the sorted set elements in a range of a B+ tree node's entries. For a branch, these are the elements in the entries' subtrees.</summary>
@@ -155,7 +152,7 @@ internal unsafe struct TreeNode
         return sum;
     }
 
-    /// <summary>Moves a run of slots to another tree node of the same kind, and returns the number of elements moved.</summary>
+    /// <summary>Moves a range of entries to another B+ tree node of the same kind (leaf or inner node). Returns the number of sorted set elements in or below the moved entries.</summary>
     public long MoveTo(TreeNode* target, int index, int count, int targetIndex)
     {
         Debug.Assert(target->_slotSize == _slotSize);
@@ -166,7 +163,7 @@ internal unsafe struct TreeNode
         return moved;
     }
 
-    /// <summary>Links this leaf into the tree's list of leaves, after the given leaf.</summary>
+    /// <summary>Inserts this leaf into the B+ tree's linked list of leaves, after the given leaf.</summary>
     public void LinkBehind(TreeNode* leaf)
     {
         var self = (TreeNode*)Unsafe.AsPointer(ref this);

@@ -1,9 +1,6 @@
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>
-/// Enumerates the pending entries of a group in the order in which XREADGROUP CLAIM takes them: nacked entries as they were released, then the others from
-/// the longest idle on. Entries may be claimed meanwhile, and do not come again.
-/// </summary>
+/// <summary>Enumerates a consumer group's pending entries in the order in which XREADGROUP CLAIM takes them: first the nacked entries, in the order of their release, then the others, longest idle first. An entry that is claimed during the enumeration is not returned again.</summary>
 public unsafe struct IdlePendingEntries
 {
     private readonly ConsumerGroupState* _group;

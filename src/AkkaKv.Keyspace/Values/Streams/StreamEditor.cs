@@ -17,7 +17,7 @@ public readonly unsafe ref struct StreamEditor
     /// <summary>The stream as it is now.</summary>
     public StreamView View => new(_location.Block, _location.Hasher);
 
-    /// <summary>The current entry of the stream's key.</summary>
+    /// <summary>The up-to-date database entry of the key that holds this stream.</summary>
     public Entry Entry => _location.Entry;
 
     /// <summary>An editor for the stream's consumer groups.</summary>
@@ -32,11 +32,11 @@ public readonly unsafe ref struct StreamEditor
 
     private IdTree Nodes => new(&Root->Nodes, _location.Heap);
 
-    /// <summary>Whether an entry is not too large to be added.</summary>
+    /// <summary>Whether a new stream entry with these fields is within the maximum entry size.</summary>
     public static bool Fits<TFields>(in TFields fields)
         where TFields : IStreamFields, allows ref struct => StreamAppender.TextSize(fields) <= StreamAppender.MaxEntrySize;
 
-    /// <summary>Adds an entry, whose id is larger than <see cref="StreamView.LastId"/>.</summary>
+    /// <summary>Adds an entry to the stream. Its id must be larger than <see cref="StreamView.LastId"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The new entry's id is not larger than the stream's last id.</exception>
     public void Add<TFields>(StreamId id, in TFields fields)
         where TFields : IStreamFields, allows ref struct
@@ -135,7 +135,7 @@ public readonly unsafe ref struct StreamEditor
         }
         finally
         {
-            // Update the stream's first id even if a snapshot's copy of the next node runs out of memory, because earlier nodes are already removed.
+            // Update the stream's first id even if copying a listpack node for a snapshot ran out of memory, because the nodes before it have already been removed.
             FindFirst();
             Root->Bytes += Heap.UsedBytes - before;
         }
@@ -143,7 +143,7 @@ public readonly unsafe ref struct StreamEditor
         return deleted;
     }
 
-    /// <summary>Removes the old entries that a filter allows, and returns how many. As in Redis, such a trim is exact except for its limit.</summary>
+    /// <summary>Trims the stream, removing only those old entries that the filter allows, and returns how many were removed. As in Redis, such a trim is never approximate, but it still obeys LIMIT.</summary>
     public long Trim<TFilter>(in StreamTrim trim, ref TFilter filter)
         where TFilter : ITrimFilter, allows ref struct
     {
@@ -183,7 +183,7 @@ public readonly unsafe ref struct StreamEditor
     }
 
     /// <summary>Sets the stream's metadata.</summary>
-    /// <param name="lastId">The last id; entries must not have larger ones.</param>
+    /// <param name="lastId">The stream's new last id. No entry in the stream may have a larger id.</param>
     /// <param name="entriesAdded">How many entries were ever added to the stream, or null to keep the current count.</param>
     /// <param name="maxDeletedId">The largest id that was deleted from the stream, or null to keep the current one.</param>
     public void SetState(StreamId lastId, long? entriesAdded, StreamId? maxDeletedId)
@@ -194,13 +194,10 @@ public readonly unsafe ref struct StreamEditor
         Root->MaxDeletedId = maxDeletedId ?? Root->MaxDeletedId;
     }
 
-    /// <summary>
-    /// Appends a whole node from a file: a validated listpack whose live ids are above all existing ones. Afterwards call <see cref="SetState"/> with the
-    /// file's metadata.
-    /// </summary>
-    /// <param name="masterId">The id to which the ids in the node are relative.</param>
+    /// <summary>Appends a listpack of entries from an RDB file to the stream as one node. The listpack must be validated, and its undeleted entries must have higher ids than all existing ones. Afterwards, call <see cref="SetState"/> with the stream's metadata from the file.</summary>
+    /// <param name="masterId">The listpack's base id. Its stream entries store their ids as differences from this id.</param>
     /// <param name="pack">The stream node's validated listpack.</param>
-    /// <param name="count">The number of the node's entries that are not deleted.</param>
+    /// <param name="count">The number of stream entries in the listpack, not counting deleted ones.</param>
     public void AddNode(StreamId masterId, ReadOnlySpan<byte> pack, int count)
     {
         _location.BeginChange();
@@ -263,7 +260,7 @@ public readonly unsafe ref struct StreamEditor
                 continue;
             }
 
-            // The entry's flags were stored in a longer encoding than necessary, so rewriting them has changed the node's offsets.
+            // Marking the stream entry as deleted changed the listpack's length, because its flags were stored in a longer encoding than necessary. Adjust the offsets.
             node = StreamNode.Of(position);
             at = at < 0 ? at : at + moved;
         }
@@ -300,7 +297,7 @@ public readonly unsafe ref struct StreamEditor
             Root->Length--;
             deleted++;
 
-            // The node may have moved, and the numbers before the next entry may have changed their size.
+            // Marking the stream entry as deleted may have reallocated the listpack and resized the flags and counters in it, so reload the listpack and adjust the offset.
             node = StreamNode.Of(position);
             at = at < 0 ? at : at + node.Pack.Length - length;
         }
@@ -319,7 +316,7 @@ public readonly unsafe ref struct StreamEditor
         SetCounts(block.Buffer, count - 1, deleted + 1);
     }
 
-    /// <summary>Lets the running snapshots that have not visited a stream node copy it before it changes. Does nothing if the cursor is at no node.</summary>
+    /// <summary>Call before changing a listpack node of the stream, so that running snapshots that have not saved it yet can copy it. Does nothing if the cursor points to no node.</summary>
     private void BeforeChange(IdTreeCursor position)
     {
         if (Root->SnapshotLink != 0 && position.Exists)
@@ -328,11 +325,7 @@ public readonly unsafe ref struct StreamEditor
         }
     }
 
-    /// <summary>
-    /// Keeps a stream's nodes in id order before an entry is added whose id is above all undeleted entries. A trim can leave nodes with only deleted entries,
-    /// and XSETID can set the last id below those. No undeleted entry has an id below its node's base id, so every node from the new id on holds only deleted
-    /// entries.
-    /// </summary>
+    /// <summary>Before a stream entry is added, removes the listpack nodes whose base id is at or above the new id, so that the nodes stay in id order. Such nodes exist if a trim left only deleted entries in them and XSETID then lowered the last id. They hold no live entries, because the new id is above all live entries and no live entry is below its node's base id.</summary>
     private void RemoveEmptyNodesFrom(StreamId id)
     {
         while (Nodes.Last is { Exists: true } last && last.Id >= id)

@@ -35,13 +35,13 @@ public readonly unsafe ref struct StreamView
     /// <summary>The number of the stream's consumer groups.</summary>
     public long GroupCount => Root->Groups.Count;
 
-    /// <summary>Number of nodes: listpacks of entries.</summary>
+    /// <summary>The number of listpack nodes that hold the stream's entries.</summary>
     public long NodeCount => Root->Nodes.Count;
 
     /// <summary>The limits and counters of idempotent XADD.</summary>
     public IdempotencyState Idempotency => Root->Producers == null ? default : Root->Producers->State;
 
-    /// <summary>Enumerates the groups, in unspecified order. None may be added or destroyed meanwhile.</summary>
+    /// <summary>Enumerates the stream's consumer groups, in unspecified order. No group may be added or destroyed during the enumeration.</summary>
     public StreamGroupEnumerator Groups => new(&Root->Groups, _hasher);
 
     /// <summary>The oldest RDB type that holds the stream's state, so that as many servers as possible can read it.</summary>
@@ -71,7 +71,7 @@ public readonly unsafe ref struct StreamView
         }
     }
 
-    /// <summary>The first node's first id, of an entry that may be deleted; <see cref="StreamId.Max"/> if there is no node.</summary>
+    /// <summary>The id of the first entry stored in the stream, even if that entry is marked as deleted; <see cref="StreamId.Max"/> if the stream has no listpack nodes.</summary>
     public StreamId FirstStoredId
     {
         get
@@ -88,10 +88,10 @@ public readonly unsafe ref struct StreamView
         }
     }
 
-    /// <summary>Finds a group; see <see cref="StreamGroup.Exists"/>.</summary>
+    /// <summary>Finds one of the stream's consumer groups by name. If there is none, the result's <see cref="StreamGroup.Exists"/> is false.</summary>
     public StreamGroup FindGroup(ReadOnlySpan<byte> name) => new(new ElementTable(&Root->Groups, null, _hasher).Find(name), _hasher);
 
-    /// <summary>All groups, ordered by name as Redis orders them.</summary>
+    /// <summary>All consumer groups of the stream, sorted by name as in Redis.</summary>
     public StreamGroup[] GroupsByName()
     {
         var groups = new List<StreamGroup>();
@@ -104,14 +104,14 @@ public readonly unsafe ref struct StreamView
         return [.. groups];
     }
 
-    /// <summary>Finds an idempotent id of a producer; see <see cref="IdempotentId.Exists"/>.</summary>
+    /// <summary>Looks up an id that a producer has used with idempotent XADD. If it is unknown, the result's <see cref="IdempotentId.Exists"/> is false.</summary>
     public IdempotentId FindIdempotentId(ReadOnlySpan<byte> producerName, ReadOnlySpan<byte> name)
     {
         var producer = Root->Producers == null ? default : new ElementTable(&Root->Producers->Producers, null, _hasher).Find(producerName);
         return producer.IsNull ? default : new IdempotentId(new ElementTable(&ProducerState.Of(producer)->Ids, null, _hasher).Find(name));
     }
 
-    /// <summary>All producers, ordered by name as Redis orders them.</summary>
+    /// <summary>All producers that have used idempotent XADD on the stream, sorted by name as in Redis.</summary>
     public StreamProducer[] ProducersByName()
     {
         if (Root->Producers == null)
@@ -137,9 +137,7 @@ public readonly unsafe ref struct StreamView
     /// </summary>
     public bool HasDeletedFrom(StreamId id) => Length > 0 && MaxDeletedId != StreamId.Min && FirstId <= MaxDeletedId && id <= MaxDeletedId;
 
-    /// <summary>
-    /// How many entries were ever added to the stream up to an id, if the stream's metadata determines that; otherwise <see cref="StreamGroup.UnknownRead"/>.
-    /// </summary>
+    /// <summary>How many entries were ever added to the stream up to the given id; <see cref="StreamGroup.UnknownRead"/> if that cannot be derived from the stream's metadata.</summary>
     public long AddedUpTo(StreamId id)
     {
         if (EntriesAdded == 0)
@@ -168,7 +166,7 @@ public readonly unsafe ref struct StreamView
         return StreamGroup.UnknownRead;
     }
 
-    /// <summary>How many entries a group has not read yet; false if that is not known.</summary>
+    /// <summary>How many stream entries a consumer group has not read yet; false if that is not known.</summary>
     public bool TryGetLag(StreamGroup group, out long lag)
     {
         lag = 0;
@@ -216,10 +214,10 @@ public ref struct StreamNodeEnumerator
         _next = first;
     }
 
-    /// <summary>The id that the ids in the node are relative to.</summary>
+    /// <summary>The base id of the stream's current listpack node. The node stores its entries' ids as differences from this id.</summary>
     public readonly StreamId MasterId => _current.Id;
 
-    /// <summary>The node, a listpack in Redis's format.</summary>
+    /// <summary>The stream's current node, which is a listpack of entries in Redis's format.</summary>
     public readonly unsafe ReadOnlySpan<byte> Pack => new StreamBlock(_current.Value).Pack;
 
     /// <summary>Advances to the next stream node; false at the end.</summary>

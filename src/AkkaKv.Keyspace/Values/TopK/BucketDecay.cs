@@ -16,7 +16,7 @@ internal struct BucketDecay(double decay, uint additions, uint fingerprint)
     // time of a large increment. The error is small, because a sum of many random draws varies little.
     private const int DrawnDecrementsMax = 16;
 
-    // The number of bits that holds any top-k increment.
+    // The number of bits needed for the largest increment of a top-k item's count.
     private const int IncrementBits = 17;
 
     // Below this probability p, 1 - p loses too many digits, so -p is used for log(1 - p).
@@ -53,9 +53,7 @@ internal struct BucketDecay(double decay, uint additions, uint fingerprint)
         return ApplyExpected(ref count, tries);
     }
 
-    /// <summary>
-    /// The number of tries up to the first success, from the geometric distribution; infinite if it is clearly above <paramref name="available"/>.
-    /// </summary>
+    /// <summary>Draws from the geometric distribution how many tries it takes to lower a top-k bucket's count by one. Returns infinity if that is clearly more than <paramref name="available"/>.</summary>
     private double DrawTries(double probability, uint available)
     {
         var uniform = NextUniform();
@@ -75,7 +73,7 @@ internal struct BucketDecay(double decay, uint additions, uint fingerprint)
 
     private readonly uint ApplyExpected(ref uint count, double tries)
     {
-        // The next n decrements are expected to take (1 + decay + … + decay^(n-1)) / decay^count tries. These are the sums for n = 1, 2, 4, …
+        // Lowering a top-k bucket's count by n is expected to take (1 + decay + … + decay^(n-1)) / decay^count tries. Precompute the numerator for n = 1, 2, 4, …
         Span<double> sums = stackalloc double[IncrementBits];
         var (sum, power) = (1.0, decay);
         for (var bit = 0; bit < IncrementBits; bit++, sum *= 1 + power, power *= power)

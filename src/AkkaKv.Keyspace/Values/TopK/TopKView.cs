@@ -12,7 +12,7 @@ public readonly ref struct TopKView
     /// </summary>
     public const int TableBytesMax = 320 * 1024 * 1024;
 
-    /// <summary>Most bytes of all listed items together.</summary>
+    /// <summary>The maximum total size in bytes of the items in a top-k list.</summary>
     public const int ItemBytesMax = 64 * 1024 * 1024;
 
     /// <summary>The most rows of a top-k list. Every item is hashed, and may decay a bucket, once per row.</summary>
@@ -25,7 +25,7 @@ public readonly ref struct TopKView
     /// <summary>Opens an entry's top-k list for reading. The entry may come from the database or a snapshot.</summary>
     public TopKView(Entry entry) => _bytes = entry.Block.Value;
 
-    /// <summary>The maximum number of listed items.</summary>
+    /// <summary>The k of the top-k list: the maximum number of items that it lists.</summary>
     public int K => Head.K;
 
     /// <summary>The number of buckets in each row of the top-k list.</summary>
@@ -52,18 +52,18 @@ public readonly ref struct TopKView
 
     private int LeadersStart => SizeOf(0, Width, Depth);
 
-    /// <summary>Whether a list of these dimensions is within the limits.</summary>
+    /// <summary>Whether a top-k list with this k, width and depth is within the size limits.</summary>
     public static bool Allows(long k, long width, long depth) =>
         k is >= 1 and <= TableBytesMax && width is >= 1 and <= TableBytesMax && depth is >= 1 and <= DepthMax
         && (k * RdbTopKHeapItem.Size) + (width * depth * TopKBucket.Size) <= TableBytesMax;
 
-    /// <summary>Bytes of an empty list that is within the limits.</summary>
+    /// <summary>The size in bytes of an empty top-k list with the given dimensions, which must be within the size limits.</summary>
     public static int SizeOf(int k, int width, int depth) => TopKHeader.Size + (width * depth * TopKBucket.Size) + (k * TopKHeapItem.Size);
 
     /// <summary>Whether the item is in the top-k list.</summary>
     public bool Contains(ReadOnlySpan<byte> item) => Find(item, FingerprintOf(item)) >= 0;
 
-    /// <summary>The estimated count of an item. As in Redis, a listed item's buckets that have decayed below the least listed count are ignored.</summary>
+    /// <summary>The estimated count of an item. As in Redis, for an item in the top-k list, buckets that have decayed below the list's smallest count are ignored.</summary>
     public uint Estimate(ReadOnlySpan<byte> item)
     {
         var fingerprint = FingerprintOf(item);
@@ -83,11 +83,11 @@ public readonly ref struct TopKView
     /// <summary>The top-k item at an index of the list's min-heap.</summary>
     public ReadOnlySpan<byte> ItemAt(int position) => Text.Slice(Leaders[position].TextStart, Leaders[position].Length);
 
-    /// <summary>The count of the item at a heap index, as of its last addition.</summary>
+    /// <summary>The count of the top-k item at an index of the min-heap, as of the last time that item was added.</summary>
     public uint CountAt(int position) => Leaders[position].Count;
 
-    /// <summary>The heap indexes with a non-zero count, highest count first; equal counts keep their heap order.</summary>
-    /// <param name="room">A buffer for <see cref="K"/> indexes.</param>
+    /// <summary>Ranks the items of the top-k list: returns the heap indexes of those with a non-zero count, highest count first. Equal counts keep their heap order.</summary>
+    /// <param name="room">A buffer for the result, with room for <see cref="K"/> indexes into the top-k list's heap.</param>
     public ReadOnlySpan<long> Rank(Span<long> room)
     {
         var leaders = Leaders;
@@ -114,7 +114,7 @@ public readonly ref struct TopKView
 
     internal ref TopKBucket BucketOf(ReadOnlySpan<byte> item, int row) => ref Buckets[(row * Width) + (int)(MurmurHash.Of32(item, (uint)row) % (uint)Width)];
 
-    /// <summary>The heap index of an item, or -1.</summary>
+    /// <summary>The index of an item in the top-k list's min-heap, or -1 if the item is not listed.</summary>
     internal int Find(ReadOnlySpan<byte> item, uint fingerprint)
     {
         var leaders = Leaders;
@@ -129,7 +129,7 @@ public readonly ref struct TopKView
         return -1;
     }
 
-    /// <summary>Stores an item at a heap index, without restoring heap order. The text buffer must have room for it.</summary>
+    /// <summary>Stores a top-k item at an index of the min-heap, without restoring heap order. The buffer for the items' bytes must have room for it.</summary>
     internal void Put(int position, ReadOnlySpan<byte> item, uint fingerprint, uint count)
     {
         item.CopyTo(Text[Head.TextEnd..]);

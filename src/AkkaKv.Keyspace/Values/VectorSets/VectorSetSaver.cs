@@ -14,11 +14,7 @@ internal enum SavedVectorSetFields : ulong
     Attributes = 2,
 }
 
-/// <summary>
-/// Writes a vector set as Redis does: dimensions, count, quantization with M, <see cref="SavedVectorSetFields"/>, the projection, and the elements. An element
-/// is its name, attributes, vector and counted numbers: its id, its level, for each layer the count of links, the room for them, their ids and the longest of
-/// them, and its scale.
-/// </summary>
+/// <summary>Serialises a vector set in Redis's format: dimensions, element count, quantization combined with the HNSW parameter M, <see cref="SavedVectorSetFields"/>, the projection matrix, and the elements. Each element has its name, attributes and vector, then a length-prefixed list of numbers: its graph node's id and level, the links of each layer (count, capacity, neighbour ids and the longest link), and the vector's scale.</summary>
 internal static unsafe class VectorSetSaver
 {
     /// <summary>In a saved vector set, the graph parameter M is stored in the bits above the quantization's byte.</summary>
@@ -82,7 +78,7 @@ internal static unsafe class VectorSetSaver
 
         fields.Number((ulong)numbers);
 
-        // Redis's graph node ids start at 1.
+        // Add 1, because Redis numbers the nodes of the HNSW graph from 1.
         fields.Number((ulong)node->Id + 1);
         fields.Number(node->Level | ((ulong)NodeVersion << NodeVersionShift));
         for (var layer = 0; layer <= node->Level; layer++)

@@ -3,7 +3,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Looks ahead in a file of commands that is being replayed: for its real end, and for the checksum of a block.</summary>
+/// <summary>Reads ahead in an append-only file that is being replayed, to find where its data really end and to find the checksum of a block of commands.</summary>
 internal sealed class AofFileReader
 {
     private readonly IDiskFile _file;
@@ -34,7 +34,7 @@ internal sealed class AofFileReader
     /// </summary>
     public long End { get; }
 
-    /// <summary>Where the next checksum line is expected; null: the commands here may have none.</summary>
+    /// <summary>The offset in the append-only file at which the next checksum line is expected; null if this part of the file may have no checksums.</summary>
     public long? NextBlockAt { get; set; }
 
     /// <summary>Whether the checksummed block expected at this offset is a torn write: it is the file's last block and lacks a disk sector.</summary>

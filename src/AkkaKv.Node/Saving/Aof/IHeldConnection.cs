@@ -3,10 +3,10 @@ namespace AkkaKv.Node.Saving.Aof;
 /// <summary>A client's connection whose replies wait in the <see cref="CommitGate"/>. Called inside the keyspace actor.</summary>
 internal interface IHeldConnection
 {
-    /// <summary>Replaces the waiting replies by an error. <see cref="ReleaseHeld"/> follows.</summary>
+    /// <summary>Replaces the replies that wait for their writes to become durable with an error. The caller calls <see cref="ReleaseHeld"/> next.</summary>
     void FailHeld(string error);
 
-    /// <summary>Fails the waiting replies, because it is unknown whether a majority has their writes. <see cref="ReleaseHeld"/> follows.</summary>
+    /// <summary>Fails the replies that wait for their writes to become durable, because it is unknown whether a majority has those writes. The caller calls <see cref="ReleaseHeld"/> next.</summary>
     /// <param name="endsAnyway">Whether the client's connection is about to end.</param>
     void FailHeldUnknown(bool endsAnyway);
 

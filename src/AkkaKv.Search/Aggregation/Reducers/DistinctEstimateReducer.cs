@@ -9,7 +9,7 @@ namespace AkkaKv.Search.Aggregation.Reducers;
 /// </summary>
 internal sealed class DistinctEstimateReducer(int column, AggregationBudget budget) : LowestHashReducer(column, Size, budget)
 {
-    /// <summary>The number of hashes kept per group. With fewer distinct values, the count is exact.</summary>
+    /// <summary>How many of the lowest hashes COUNT_DISTINCTISH keeps per group of rows. With fewer distinct values than this, the count is exact.</summary>
     public const int Size = 1024;
 
     public override Value ResultOf(int group)

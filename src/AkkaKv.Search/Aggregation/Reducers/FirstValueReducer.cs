@@ -11,7 +11,7 @@ namespace AkkaKv.Search.Aggregation.Reducers;
 /// </summary>
 internal sealed class FirstValueReducer(int column, SortColumn? by, AggregationBudget budget) : Reducer(column)
 {
-    // For each group, the encoded sort value, rank, key and result of the first row so far.
+    // For each group of rows, the row that sorts first so far: its sort value, rank, key and the value to return, in encoded form.
     private readonly ChunkList<byte[]?> _firsts = new(budget);
     private readonly ValueWriter _encoded = new();
 
@@ -60,7 +60,7 @@ internal sealed class FirstValueReducer(int column, SortColumn? by, AggregationB
         return new ReducerState(group, reader.Read(), reader.Read(), reader.Read(), reader.Read());
     }
 
-    /// <summary>A row without a value to sort by comes last in both directions.</summary>
+    /// <summary>Compares two rows for FIRST_VALUE. A row without a sort value comes last, in both ascending and descending order.</summary>
     private int Compare(in ReducerState left, in ReducerState right)
     {
         int order = left.First.IsNullOrMissing || right.First.IsNullOrMissing

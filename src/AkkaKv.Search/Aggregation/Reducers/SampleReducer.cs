@@ -4,16 +4,14 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Reducers;
 
-/// <summary>
-/// The RANDOM_SAMPLE reducer. The hash includes the row's key, so a value's chance of being sampled is proportional to the number of rows that have it.
-/// </summary>
+/// <summary>The RANDOM_SAMPLE reducer of FT.AGGREGATE, which keeps the values with the lowest hashes. Each value is hashed together with its row's key, so its chance of being sampled is proportional to the number of rows that have it.</summary>
 internal sealed class SampleReducer(int column, int size, AggregationBudget budget) : LowestHashReducer(column, size, budget)
 {
     private readonly ValueWriter _items = new();
 
     protected override bool TakesItems => true;
 
-    /// <summary>Returns a group's sample, which is valid until the next call.</summary>
+    /// <summary>Returns the values that RANDOM_SAMPLE has picked for a group of rows. The result is valid until the next call.</summary>
     public override Value ResultOf(int group)
     {
         _items.Reset();

@@ -35,7 +35,7 @@ internal sealed unsafe class NameTable<TValue>
 
     public ReadOnlySpan<byte> NameOf(int id) => new EntryBlock(Ids[id]).Key;
 
-    /// <summary>The id of a name, or -1.</summary>
+    /// <summary>Returns the id that the table has assigned to a name, or -1 if the name is not in the table.</summary>
     public int Find(ReadOnlySpan<byte> name) => _table.Find(name, _table.Hash(name)) is { Exists: true } slot ? IdOf(slot.Entry) : -1;
 
     /// <summary>Adds a new name, with a value of zeros. If memory runs out, nothing is added.</summary>

@@ -16,9 +16,7 @@ internal sealed class ExpectedPushes(SessionOptions options)
     private readonly Dictionary<string, int> _allowed = [];
     private readonly HashSet<string> _due = [];
 
-    /// <summary>
-    /// The keys invalidated since the router last invalidated the client's whole cache on its own. Keys read before that need no further invalidation.
-    /// </summary>
+    /// <summary>The keys invalidated since the router last sent an unprompted invalidation of the client's whole cache. Keys that the client read before that flush need no further invalidation.</summary>
     private HashSet<string>? _invalidatedSinceFlush;
 
     /// <summary>An expected push that the router has not sent yet; null if none is missing.</summary>
@@ -66,7 +64,7 @@ internal sealed class ExpectedPushes(SessionOptions options)
         return keys.All(key => (_allowed[key] = _allowed.GetValueOrDefault(key) - 1) >= 0);
     }
 
-    /// <summary>Called when the single server has finished one pipeline of the session.</summary>
+    /// <summary>Called when the standalone server, with which the router is compared, has finished one pipeline of the test session.</summary>
     /// <param name="invalidationsMayBeLost">Whether the pipeline may turn client tracking off before the invalidations are sent.</param>
     public void EndTurn(bool invalidationsMayBeLost) => _due.RemoveWhere(key => _invalidatedSinceFlush?.Add(key) == true || invalidationsMayBeLost);
 

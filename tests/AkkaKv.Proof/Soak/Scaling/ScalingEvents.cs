@@ -23,7 +23,7 @@ internal sealed class ScalingEvents(ScalingTopology topology, Timeline timeline,
 
     private NodeProcess[] Running => [.. topology.DataNodes.Where(node => node.Id != 0)];
 
-    /// <summary>Runs one event after another until the time is over.</summary>
+    /// <summary>Injects random events (adding or removing data nodes, killing processes) one after another until the test's duration has passed.</summary>
     public async Task RunAsync(TimeSpan duration, CancellationToken stop)
     {
         while (clock.NowUs < duration.TotalMicroseconds && !stop.IsCancellationRequested)

@@ -97,7 +97,7 @@ internal sealed class SyntheticBackupSource(JobEventLoop loop, ArchiveWriter wri
         return point;
     }
 
-    /// <summary>Lets a tenth of a second pass, writes to both shards and adds a restore point.</summary>
+    /// <summary>Advances the simulation by 100 ms, writes commands to both shards, and adds a restore point to the backup.</summary>
     public async Task<RestorePoint> StepAsync(int commands = 1)
     {
         await loop.DelayAsync(100, default);

@@ -6,7 +6,7 @@ namespace AkkaKv.Simulation.Workloads.Reference;
 /// <param name="Request">The part of the client's request that concerns the key group.</param>
 /// <param name="Expected">The reply that the reference engine must give; null accepts any.</param>
 /// <param name="Answer">The outcome and reply that the client saw.</param>
-/// <param name="MayGoBack">Whether the key group may have returned to an earlier state before this request.</param>
+/// <param name="MayGoBack">Whether the group of keys may have been rolled back to an earlier state by a data loss before this request.</param>
 internal sealed record HistoryStep(Request Request, RespValue? Expected, RequestResult Answer, bool MayGoBack)
 {
     public bool IsExplainedBy(RespValue reply) => Expected is null || ReplyClassifier.AreSame(Request.Name, reply, Expected);
@@ -27,7 +27,7 @@ internal sealed class PossibleKeyGroupStates(ReferenceKeys keys, WorkloadTarget 
 
     public bool IsExhaustive => isExhaustive;
 
-    /// <summary>Whether the search has cost too much and is incomplete, so that it proves nothing.</summary>
+    /// <summary>Whether the search for key states that explain the replies has exceeded its work limit. It is then incomplete and proves nothing.</summary>
     public bool IsOverBudget => keys.Work > WorkMax;
 
     /// <summary>Applies the next request of the history; false if no possible state explains its reply.</summary>
@@ -41,10 +41,10 @@ internal sealed class PossibleKeyGroupStates(ReferenceKeys keys, WorkloadTarget 
         return (!isExhaustive && TryTake(step, Reachable(mayGoBack: false, mayEvict: false))) || TryTake(step, Reachable(step.MayGoBack, mayEvict: true));
     }
 
-    /// <summary>The replies to a request that would have been correct in some possible state.</summary>
+    /// <summary>Lists the replies to a request that would have been correct in at least one of the states that the keys may be in.</summary>
     public IEnumerable<RespValue> RepliesTo(HistoryStep step) => Reachable(step.MayGoBack, mayEvict: true).Select(state => keys.Run(state, step.Request).Reply);
 
-    /// <summary>The states that the group can reach without a further request.</summary>
+    /// <summary>The states that the group of keys can reach without a further request, for example through an eviction or the late effect of a request whose outcome is unknown.</summary>
     public List<KeyGroupState> Reachable(bool mayGoBack, bool mayEvict)
     {
         List<KeyGroupState> states = [.. mayGoBack ? _past : _current];
@@ -53,7 +53,7 @@ internal sealed class PossibleKeyGroupStates(ReferenceKeys keys, WorkloadTarget 
             return states;
         }
 
-        // A move writes the keys one by one at its target, so a loss of that shard's last writes can take any of them.
+        // A slot move writes the keys one by one on the target shard, so if that shard loses its last writes, any of the keys can disappear.
         var mayLoseKeys = mayGoBack && target.HasShards;
         var seen = states.ToHashSet();
         for (var index = 0; index < states.Count && !IsOverBudget; index++)

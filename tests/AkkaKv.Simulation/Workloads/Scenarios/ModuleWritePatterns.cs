@@ -77,9 +77,7 @@ internal static class ModuleWritePatterns
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 
-    /// <summary>
-    /// The reads that show the complete state of a key of a module type; null for other types. Queries only estimate, so DUMP shows the rest.
-    /// </summary>
+    /// <summary>The read commands that reveal the complete state of a key of a module type; null for other types. Filters and sketches answer queries only with estimates, so they are also read with DUMP.</summary>
     public static Request[]? ReadsOf(string type, string key) => type switch
     {
         "json" => [Read("JSON.GET", key), Read("JSON.GET", key, "$.count", "$.records[?(@.hits > 0)].id")],
@@ -91,7 +89,7 @@ internal static class ModuleWritePatterns
         // TDIGEST.RANK of a value larger than all others returns the t-digest's number of observations.
         "tdigest" => [Read("TDIGEST.RANK", key, "500", "2000"), Read("TDIGEST.QUANTILE", key, "0", "0.5", "0.9"), Read("DUMP", key)],
 
-        // Reads only results that do not depend on the graph, which may be linked differently after a load.
+        // For a vector set, read only results that do not depend on its HNSW graph, whose links may differ after the set is reloaded.
         "vectorset" =>
             [Read("VRANGE", key, "-", "+"), Read("VSIM", key, "VALUES", "4", "1", "2", "3", "4", "TRUTH", "COUNT", "100", "WITHSCORES", "WITHATTRIBS")],
         _ => null,
@@ -99,7 +97,7 @@ internal static class ModuleWritePatterns
 
     private static string Item(RandomWriteContext draw) => draw.Random.Pick<string>(Items);
 
-    /// <summary>Creates the keys first, and now and then again, since they may have been evicted or lost.</summary>
+    /// <summary>A write pattern whose first writes create the keys. It repeats the create commands occasionally, because the keys may have been evicted or lost.</summary>
     private static KeyGroupWritePattern Created(string[] types, Func<RandomWriteContext, string, string[]> create, Func<RandomWriteContext, Request> write) =>
         new(types, draw =>
         draw.Number < types.Length ? Write(create(draw, draw.Keys[draw.Number])) : draw.Roll(20) switch

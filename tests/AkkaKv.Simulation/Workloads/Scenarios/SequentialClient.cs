@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Workloads.Reference;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>Works on a group of keys for a while, then leaves it to the final check and begins another.</summary>
+/// <summary>A simulated client that works on one group of keys for a while and then moves on to a new group. The finished groups are verified at the end of the simulation.</summary>
 internal sealed class SequentialClient(
     WorkloadContext context, ReferenceEngine reference, SimulationRandom random, string role, params KeyGroupWritePattern[] shapes)
 {
@@ -35,7 +35,7 @@ internal sealed class SequentialClient(
 
     public double ReadShare { get; init; } = 0.35;
 
-    /// <summary>The share of the client's steps that read a group of keys that it has finished with.</summary>
+    /// <summary>The fraction of the simulated client's operations that go back and read a group of keys that it no longer writes to.</summary>
     public double RevisitShare { get; init; } = 0.05;
 
     public void Start(long meanPauseMs) => context.Repeat(random, meanPauseMs, Turn);

@@ -9,7 +9,7 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace.Stress;
 
-/// <summary>Reads what the store holds into ordinary collections.</summary>
+/// <summary>Copies values from the keyspace into ordinary .NET collections, so that tests can compare them.</summary>
 internal static class StoredValues
 {
     /// <summary>Reads the value of a key's entry, which may come from the live database or from a snapshot.</summary>

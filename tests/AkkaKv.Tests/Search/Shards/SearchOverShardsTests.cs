@@ -79,7 +79,7 @@ public sealed class SearchOverShardsTests : ShardedSearchTest
     [Fact]
     public void Any_client_can_read_a_cursor()
     {
-        // The shard that merges this client's search results changes, so that it differs from the one that new clients get.
+        // Replace a master, so that this client's search results are merged by a different shard than those of a new client.
         Fill();
         World.Master.Kill();
         World.Pass(100);

@@ -28,7 +28,7 @@ public abstract class ShardedSearchTest() : RouterTest(shards: 3)
 
     protected void Fill() => Assert.Equal("OK|1|1|1|1", Client.Ask($"{Create}|HSET a n 1|HSET b n 2|HSET c n 3|HSET hello n 4"));
 
-    /// <summary>The text of the reply that a request has after some time.</summary>
+    /// <summary>Sends a request, lets the given simulated time pass, and returns the text of the reply.</summary>
     protected string TextAfter(long milliseconds, string request)
     {
         Client.Send(request);

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
 
-/// <summary>Splits a filter into tokens. The items of its lists are appended to <paramref name="items"/>.</summary>
+/// <summary>Splits the FILTER expression of a vector set query into tokens. The items of list literals are appended to <paramref name="items"/>.</summary>
 internal ref struct FilterLexer(ReadOnlySpan<byte> text, List<FilterValue> items)
 {
     private const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
@@ -11,10 +11,10 @@ internal ref struct FilterLexer(ReadOnlySpan<byte> text, List<FilterValue> items
     private static readonly SearchValues<byte> NameBytes = Bytes(Letters + "0123456789_-");
     private static readonly SearchValues<byte> OperatorBytes = Bytes(Letters + "+-*%/!()<>=|&");
 
-    // The bytes of a number in a filter. As in Redis, an exponent cannot have a sign.
+    // The characters that may appear in a number in a vector set filter. As in Redis, an exponent cannot have a sign.
     private static readonly SearchValues<byte> NumberBytes = Bytes("0123456789.eE");
 
-    /// <summary>Longer operators come before their prefixes.</summary>
+    /// <summary>The keywords and operators of vector set filters. An operator is listed before any shorter one that is its prefix, so that the longest one matches.</summary>
     private static readonly (byte[] Spelling, FilterSymbol Symbol)[] Words =
     [
         ([.. "null"u8], FilterSymbol.Literal), ([.. "("u8], FilterSymbol.Open), ([.. ")"u8], FilterSymbol.Close),
@@ -29,7 +29,7 @@ internal ref struct FilterLexer(ReadOnlySpan<byte> text, List<FilterValue> items
     private readonly ReadOnlySpan<byte> _text = text;
     private bool _isAfterOperand;
 
-    /// <summary>The current offset. After a failure, the offset that Redis reports in its error.</summary>
+    /// <summary>The lexer's byte offset in the filter expression. After a syntax error, the offset that Redis reports in its error message.</summary>
     public int Position { get; private set; }
 
     private readonly int Current => At(Position);
