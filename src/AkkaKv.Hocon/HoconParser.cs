@@ -139,7 +139,7 @@ public sealed class HoconParser
         }
         else
         {
-            // The error does not quote the key, which may be the rest of an unquoted password.
+            // The syntax error below does not quote the HOCON key, because what looks like a key may be the rest of an unquoted password.
             if (_in.Current is '=' or ':')
             {
                 _in.Advance();
@@ -171,7 +171,7 @@ public sealed class HoconParser
         {
             var key = _in.Current == '"' ? _in.TakeQuotedText() : _in.TakeBareText(inKey: true);
             var blanks = _in.TakeBlanks();
-            // A bare key may contain blanks inside.
+            // An unquoted HOCON key may consist of several words separated by blanks.
             while (!_in.AtEnd && !_in.AtNewLine && !_in.AtComment && _in.Current is not ('.' or '=' or ':' or '{') && !_in.Matches("+="))
             {
                 key += blanks + (_in.Current == '"' ? _in.TakeQuotedText() : _in.TakeBareText(inKey: true));
@@ -289,8 +289,7 @@ public sealed class HoconParser
             }
             comma = false;
             var element = new HoconValue();
-            // An object inside an array has no path of its own. But a substitution that is a direct element of the array may refer to the field that holds the
-            // array.
+            // An object inside an array cannot be addressed by a path, so it is parsed without one. Other elements get the path of the field that holds the array, because a substitution in them may refer to that field.
             if (_in.Current == '{')
             {
                 ParseValue(element, field, null);

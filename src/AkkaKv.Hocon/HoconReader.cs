@@ -3,7 +3,7 @@ using System.Text;
 
 namespace AkkaKv.Hocon;
 
-/// <summary>A cursor over a HOCON text that knows line and column, and the lexical forms: blanks, comments, quoted and bare texts.</summary>
+/// <summary>Reads the tokens of a HOCON text (blanks, comments, and quoted and unquoted strings), and reports its position as a line and column.</summary>
 internal sealed class HoconReader(string text)
 {
     private static readonly string NotInBareText = "$\"{}[]:=,#`^?!@*&\\";
@@ -101,7 +101,7 @@ internal sealed class HoconReader(string text)
                 Fail("the text that starts with \"\"\" has no end", _position - 3);
             }
 
-            // More than three quotes at the end: the surplus belongs to the text.
+            // If a triple-quoted string ends with more than three quotes, the extra quotes are part of the string.
             while (end + 3 < text.Length && text[end + 3] == '"')
             {
                 end++;

@@ -32,10 +32,7 @@ internal struct ConnectionBufferUsage(TrafficCounters counters)
         _reported = held;
     }
 
-    /// <summary>
-    /// Updates the node's buffer memory counters like <see cref="Report"/>, but only if this connection already has memory counted. Memory that is not counted
-    /// yet may be freed before it needs counting.
-    /// </summary>
+    /// <summary>Like <see cref="Report"/>, but does nothing unless the node's counters already include buffer memory of this connection. That avoids counting memory that may be freed again right away.</summary>
     public void ReportIfCounted()
     {
         if (_reported > 0)
@@ -57,7 +54,7 @@ internal struct ConnectionBufferUsage(TrafficCounters counters)
         }
     }
 
-    /// <summary>Marks the connection as closed. It counts as holding nothing, even if a thread still uses its buffers.</summary>
+    /// <summary>Marks the connection as closed. Its buffer memory counts as zero from now on, even if a thread still uses the buffers.</summary>
     public void End()
     {
         _hasEnded = true;

@@ -24,7 +24,7 @@ public sealed class FileContents
         return contents;
     }
 
-    /// <summary>Whether the given file existed when the group was read, readable or not.</summary>
+    /// <summary>Whether the given file existed when this group of files was read, even if the file was unreadable.</summary>
     public bool Exists(string path) => _files[path].Problem != Missing;
 
     /// <summary>The bytes of the given file, as they were when the group was read.</summary>
@@ -32,7 +32,7 @@ public sealed class FileContents
     public byte[] GetBytes(string path) =>
         _files[path].Problem is { } problem ? throw new IOException($"{path} cannot be read: {problem}") : _files[path].Bytes;
 
-    /// <summary>The text of one of the files: UTF-8, unless a byte order mark says otherwise.</summary>
+    /// <summary>Decodes the given file's bytes as text: as UTF-8, unless a byte order mark says otherwise.</summary>
     /// <exception cref="IOException">The file could not be read.</exception>
     public string GetText(string path)
     {
@@ -40,13 +40,13 @@ public sealed class FileContents
         return reader.ReadToEnd();
     }
 
-    /// <summary>Whether another read found the same files with the same bytes.</summary>
+    /// <summary>Whether another reading of the files gave the same result: the same paths, each with the same bytes or the same error.</summary>
     public bool IsSameAs(FileContents? other) => other?._files.Count == _files.Count && _files.All(file =>
         other._files.TryGetValue(file.Key, out var theirs) && theirs.Problem == file.Value.Problem && theirs.Bytes.AsSpan().SequenceEqual(file.Value.Bytes));
 
     private static (byte[] Bytes, string? Problem) ReadFile(IDisk disk, string path)
     {
-        // An optional file is missing at every poll, which must not cost an exception.
+        // Check that the file exists before opening it, so that a missing optional file does not cause an exception at every poll.
         if (!disk.FileExists(path))
         {
             return ([], disk.DirectoryExists(path) ? "it is a directory" : Missing);

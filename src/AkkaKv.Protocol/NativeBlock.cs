@@ -4,10 +4,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>
-/// A pooled block of native memory for the replication stream. A backlog of pinned arrays would cause two full garbage collections while it fills, and a
-/// lagging replica more.
-/// </summary>
+/// <summary>A pooled block of native memory that holds part of the replication stream. With pinned managed arrays instead, filling the backlog would cause two full garbage collections, and a lagging replica would cause more.</summary>
 /// <remarks>
 /// Released blocks are kept for reuse, because the first touch of fresh memory is slow. Those that stay unused for a second go back to the operating system. A
 /// block that is never released is freed by the garbage collector, so a reader must keep the block reachable while it uses a span of it.
@@ -56,7 +53,7 @@ public sealed unsafe class NativeBlock : MemoryManager<byte>
         return new NativeBlock();
     }
 
-    /// <summary>Returns the block to the pool. It must not be accessed again.</summary>
+    /// <summary>Returns this memory block to the pool. The block must not be accessed afterwards.</summary>
     public void Release()
     {
         lock (Gate)
@@ -76,7 +73,7 @@ public sealed unsafe class NativeBlock : MemoryManager<byte>
         ThreadPool.UnsafeQueueUserWorkItem(static block => block.Dispose(), (IDisposable)this, preferLocal: false);
     }
 
-    /// <summary>The block's bytes; none after it was freed.</summary>
+    /// <summary>The memory block's bytes; an empty span after the block has been freed.</summary>
     public override Span<byte> GetSpan() => _start is null ? default : new(_start, Size);
 
     /// <inheritdoc/>
@@ -99,7 +96,7 @@ public sealed unsafe class NativeBlock : MemoryManager<byte>
 
         _start = null;
 
-        // malloc keeps freed memory resident unless it lies at the end of its heap.
+        // Return the pages to the operating system explicitly, because malloc keeps freed memory resident unless it lies at the end of the heap.
         MemoryPages.Release((nint)start, Size);
         NativeMemory.Free(start);
     }

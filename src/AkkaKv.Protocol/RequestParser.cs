@@ -9,14 +9,14 @@ namespace AkkaKv.Protocol;
 /// </remarks>
 public sealed class RequestParser
 {
-    // The request that is not complete yet. Offsets are relative to its first byte, so the buffer may be compacted between calls.
+    // The arguments parsed so far of a partially received request. Their offsets are relative to the request's first byte, so the receive buffer may be compacted between calls.
     private ArgumentRange[] _pending = [];
     private int _pendingCount;
     private bool _inRequest;
     private long _itemsLeft;
     private int _offset;
 
-    // The address of the pending request's argument that was received outside the buffer.
+    // The memory address of the one argument of the incomplete request that was received outside the receive buffer; 0 if there is none.
     private nint _elsewhere;
 
     /// <summary>Whether the client has still to authenticate, in which case Redis allows it short requests only.</summary>
@@ -25,10 +25,7 @@ public sealed class RequestParser
     /// <summary>The longest argument in bytes: <c>proto-max-bulk-len</c>.</summary>
     public long BulkLengthMax { get; set; } = RequestLimits.BulkLengthDefaultMax;
 
-    /// <summary>
-    /// The most items that a request may announce. A host that limits the receive buffer sets it to what can fit there at all
-    /// (<see cref="RequestLimits.ItemBytesMin"/> each), so that a count that can never be fulfilled is refused at once.
-    /// </summary>
+    /// <summary>The maximum argument count that a request may declare. A caller with a limited receive buffer sets it to the most arguments that could fit there, at <see cref="RequestLimits.ItemBytesMin"/> each, so that an impossible count is rejected at once.</summary>
     public long MultibulkMax { get; set; } = RequestLimits.MultibulkMax;
 
     /// <summary>After <see cref="ParseStatus.Error"/>: the error's text as the client must read it, without the leading '-' or line end.</summary>
@@ -40,28 +37,19 @@ public sealed class RequestParser
     /// </summary>
     public bool IsErrorOfUnauthenticated { get; private set; }
 
-    /// <summary>
-    /// After <see cref="ParseStatus.NeedMore"/>: how long the pending request is at least, in bytes from the consumed position. A hint for
-    /// growing the receive buffer once a part of it has arrived; it comes from the wire and must not be trusted for an allocation.
-    /// </summary>
+    /// <summary>After <see cref="ParseStatus.NeedMore"/>: the minimum total length of the incomplete request, in bytes. It is a hint for growing the receive buffer as data arrives. The value comes from the client, so it must not be trusted as an allocation size.</summary>
     public long BytesNeeded { get; private set; }
 
-    /// <summary>
-    /// After <see cref="ParseStatus.NeedMore"/>: the length of the incomplete argument, or 0 if that is unknown or only its line end is missing. It starts at
-    /// <see cref="AwaitedOffset"/> from the consumed position.
-    /// </summary>
+    /// <summary>After <see cref="ParseStatus.NeedMore"/>: the full length of the partially received argument, or 0 if the length is not known yet or only the line end is missing. The argument starts <see cref="AwaitedOffset"/> bytes after the first unconsumed byte.</summary>
     public int AwaitedLength { get; private set; }
 
-    /// <summary>The offset of the incomplete argument from the consumed position; see <see cref="AwaitedLength"/>.</summary>
+    /// <summary>The offset of the partially received argument from the first unconsumed byte of the receive buffer; see <see cref="AwaitedLength"/>.</summary>
     public int AwaitedOffset { get; private set; }
 
-    /// <summary>Whether the host may receive the awaited argument outside the buffer. This is allowed for one argument per request.</summary>
+    /// <summary>Whether the caller may receive the rest of the incomplete argument into separate memory instead of the receive buffer. This is allowed for one argument per request.</summary>
     public bool MayReceiveElsewhere => AwaitedLength > 0 && _elsewhere == 0;
 
-    /// <summary>
-    /// Reports that the host has received the awaited argument and its line end at another address, where they must stay until the batch is done. Later bytes
-    /// go into the buffer at <see cref="AwaitedOffset"/>. If this was the last argument, the next <see cref="Parse"/> returns the request.
-    /// </summary>
+    /// <summary>Tells the parser that the caller has received the incomplete argument and its line end outside the receive buffer, at the given address. They must stay there until the batch has been executed. Later input goes into the receive buffer at <see cref="AwaitedOffset"/>. If that was the request's last argument, the next <see cref="Parse"/> returns the request.</summary>
     public void ReceivedElsewhere(nint address)
     {
         AddPending(ArgumentRange.Elsewhere, AwaitedLength);
@@ -71,9 +59,7 @@ public sealed class RequestParser
         AwaitedLength = 0;
     }
 
-    /// <summary>
-    /// Drops the partial request, which the host has read itself. Unlike <see cref="Reset"/>, this keeps the parser's memory for the next request.
-    /// </summary>
+    /// <summary>Discards the partially parsed request, because the caller has parsed it by other means. Unlike <see cref="Reset"/>, this keeps the parser's memory for the next request.</summary>
     public void SkipPending() => (_inRequest, _elsewhere, _pendingCount) = (false, 0, 0);
 
     /// <summary>Discards a partially parsed request.</summary>
@@ -176,7 +162,7 @@ public sealed class RequestParser
 
             if (bytes[position] != '$')
             {
-                // Redis looks for the line's end before it looks at its first byte.
+                // Like Redis, report a missing '$' only once the whole line has arrived.
                 return bytes[position..].Contains((byte)'\r')
                     ? Fail($"expected '$', got '{Printable(bytes[position])}'")
                     : bytes.Length - position > RequestLimits.LineMax
@@ -201,14 +187,14 @@ public sealed class RequestParser
 
             if (length > RequestLimits.UnauthenticatedBulkMax && Unauthenticated)
             {
-                // After the client authenticates, parsing resumes at this argument, so the earlier arguments must not be read twice.
+                // Save the parser's position before failing. If an earlier request authenticates the client, parsing resumes at this argument, and the previous arguments must not be read twice.
                 Suspend(batch, firstRange, itemStart - start, position - itemStart);
                 return Fail("unauthenticated bulk length", isOfUnauthenticated: true);
             }
 
             if (bytes.Length - position < length + 2)
             {
-                // If only the line end is missing, receiving the argument outside the buffer gains nothing.
+                // Let the caller receive the argument outside the receive buffer only if some of its data is still missing. That gains nothing if only the line end is missing.
                 if (bytes.Length - position < length)
                 {
                     AwaitedLength = (int)length;
@@ -218,8 +204,7 @@ public sealed class RequestParser
                 return Suspend(batch, firstRange, itemStart - start, position - itemStart + length + 2);
             }
 
-            // A request that arrives in several pieces collects its arguments outside the batch of parsed requests until it is complete, so that resuming the
-            // parse copies nothing.
+            // If a request arrives in several reads, its arguments are collected in a separate list and added to the batch only when the request is complete. Resuming the parse then needs no copying.
             if (_inRequest)
             {
                 AddPending(position - start, (int)length);
@@ -336,7 +321,7 @@ public sealed class RequestParser
     /// <summary>Reads the number after the type byte at <paramref name="position"/> and advances past its line end.</summary>
     private static LineStatus ReadLength(ReadOnlySpan<byte> bytes, ref int position, out long value)
     {
-        // Nearly every length has one to three digits: read it and its line end in one go.
+        // Fast path for short numbers, since nearly every RESP length has one to three digits: parse the digits and the line end in a single pass.
         value = 0;
         int digit = position + 1;
         int digitsEnd = Math.Min(bytes.Length - 1, digit + 9);

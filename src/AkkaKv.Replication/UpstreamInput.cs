@@ -19,10 +19,7 @@ public abstract record UpstreamInput
         public static readonly StopReplicating Instance = new();
     }
 
-    /// <summary>
-    /// Answer to <see cref="UpstreamEffect.RequestReplicationPosition"/>: everything that came on the last connection is applied, and this is the
-    /// history from which to continue. An id of none asks for a full resynchronisation.
-    /// </summary>
+    /// <summary>The answer to <see cref="UpstreamEffect.RequestReplicationPosition"/>: the replication id and offset from which the replica should resync, now that it has applied everything received on the previous connection. If the id is "none", the replica asks for a full resynchronisation.</summary>
     public sealed record ReplicationPositionReported(ReplicationId Id, long Offset) : UpstreamInput
     {
         /// <summary>The node's state as a quorum member; null if it is not one.</summary>
@@ -51,7 +48,7 @@ public abstract record UpstreamInput
     /// </param>
     public sealed record LoadFailed(string Reason, bool IsUnsupported = false) : UpstreamInput;
 
-    /// <summary>REPLICAOF has named the same master again: the long pause after a snapshot with an unsupported type ends. Nothing else changes.</summary>
+    /// <summary>Ends the replica's long wait before it reconnects, which follows a snapshot with an unsupported data type. Sent when REPLICAOF names the current master again; it has no other effect.</summary>
     public sealed record EndBackOff : UpstreamInput
     {
         public static readonly EndBackOff Instance = new();
@@ -63,9 +60,7 @@ public abstract record UpstreamInput
     /// <summary>The master has requested an acknowledgement (REPLCONF GETACK) after this replication offset.</summary>
     public sealed record AckRequested(long Offset) : UpstreamInput;
 
-    /// <summary>
-    /// A setting that made the link fail may have changed. The next attempt begins at once, and replaces one whose handshake is not complete.
-    /// </summary>
+    /// <summary>Makes the replica reconnect to its master at once, because a setting that made the connection fail may have changed. A connection attempt that is still in its handshake is abandoned.</summary>
     public sealed record ReconnectNow : UpstreamInput
     {
         public static readonly ReconnectNow Instance = new();

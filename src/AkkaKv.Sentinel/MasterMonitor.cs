@@ -7,19 +7,13 @@ namespace AkkaKv.Sentinel;
 /// Everything one sentinel does about one master, as a state machine without sockets, threads or clock. Feed it inputs with
 /// <see cref="Step"/>, perform the effects in order, and call again at <see cref="NextDeadline"/> at the latest.
 /// </summary>
-/// <remarks>
-/// Each step does everything, unless it only records a sign of life before the next deadline: it maintains the links and runs down detection; unless in TILT,
-/// it counts the peers' down reports, advances the failover and corrects wrong roles; finally it sends any changes to the peers. Epochs are per master, not per
-/// sentinel as in Redis, so elections for different masters do not interfere.
-/// </remarks>
+/// <remarks>Each call of <c>Step</c> maintains the connections and checks which instances are down. Unless in TILT mode, it then counts the other sentinels' down reports, advances the failover and corrects wrong roles. Finally it sends any changes to the other sentinels. All that is skipped for an input that is only a sign of life and arrives before the next deadline. Epochs are per master, not per sentinel as in Redis, so elections for different masters do not interfere.</remarks>
 public sealed class MasterMonitor
 {
     private const long IdleStepMs = 1_000;
     private const long BusyStepMs = 25;
 
-    /// <summary>
-    /// For this long after a master goes down the monitor steps frequently, because timers drive the failover. Later only new inputs change anything.
-    /// </summary>
+    /// <summary>For this long after a master goes down, its monitor runs at short intervals, because timers drive the failover. After that, only new inputs can change the monitor's state.</summary>
     private const long BusyAfterDeathMs = 10_000;
 
     private readonly PauseExcludingClock _clock;
@@ -117,7 +111,7 @@ public sealed class MasterMonitor
 
     internal bool MayVote => _votes.MayVote;
 
-    /// <summary>Takes in one input and advances everything to <paramref name="now"/>.</summary>
+    /// <summary>Processes one input event, and advances the master's monitor to the time <paramref name="now"/>.</summary>
     /// <param name="now">The current time in monotonic milliseconds. A value smaller than the previous one triggers TILT.</param>
     /// <param name="input">The event for the monitor to process; <see cref="MonitorTimerElapsed"/> if there is none.</param>
     /// <param name="outbox">Receives the effects that the caller must perform.</param>
@@ -139,7 +133,7 @@ public sealed class MasterMonitor
         }
         _tilt.Observe(_clock);
         State.DownTimeout.DropOldSamples();
-        // A stall of this process suggests that other processes on the machine are delayed too.
+        // Count a stall of the sentinel's own process in the adaptive down timeout, because it suggests that other processes on the machine are delayed too.
         if (!State.InTilt)
         {
             State.DownTimeout.RecordDelay(_clock.PausedMs);
@@ -157,15 +151,12 @@ public sealed class MasterMonitor
         NextDeadline = _clock.Expect(ComputeDeadline());
     }
 
-    /// <summary>
-    /// The RESP form of a vote request: votes if it still can. The reply must not be sent before the effects appended here, a
-    /// <see cref="PersistMasterState"/> among them, are performed.
-    /// </summary>
+    /// <summary>Handles a vote request that arrived over RESP, and votes for the candidate if this sentinel still can. The caller must perform the effects added to <paramref name="outbox"/>, including a <see cref="PersistMasterState"/>, before it sends the reply.</summary>
     /// <returns>This sentinel's current vote: the candidate's id and the election epoch.</returns>
     public (string Leader, long LeaderEpoch) Vote(long now, string candidate, long epoch, SentinelOutbox outbox)
     {
         Step(now, MonitorTimerElapsed.Instance, outbox);
-        // With discovered voters, a candidate that is unknown here may still count this sentinel as a voter.
+        // If sentinels find their voters by discovery, vote even for a candidate that this sentinel does not know: the candidate may already count this sentinel as a voter.
         if (State.Voters.AreDiscovered || State.Voters.Includes(candidate))
         {
             _desk.Vote(candidate, epoch);
@@ -175,9 +166,7 @@ public sealed class MasterMonitor
         return (State.Leader, State.LeaderEpoch);
     }
 
-    /// <summary>
-    /// Whether an input can only postpone deadlines: a PONG or a repeated hello while everything is up. Most inputs of an idle cluster are of this kind.
-    /// </summary>
+    /// <summary>Whether an input to the master's monitor is only a sign of life, whose sole effect is to postpone timeouts: a PONG or an unchanged hello message while all instances are up. Most inputs in an idle cluster are like that.</summary>
     private bool IsSignOfLifeOnly(SentinelInput input) => !Failover.IsRunning && State.IsAllUp && input switch
     {
         ReplyArrived { Tag: SentCommandPurpose.Ping, Text: "PONG" } => true,
@@ -264,7 +253,7 @@ public sealed class MasterMonitor
                 break;
             case FailoverRequested requested when !Failover.IsRunning && MayVote:
                 State.Outbox.Add(new WriteLog(EventLevel.Warning, $"Executing user requested FAILOVER of '{Name}'"));
-                // With a quorum, a lagging replica could not lead, so use a coordinated handover in which the master waits for it.
+                // In a shard with a write quorum, a lagging replica could not serve as master. So use a coordinated handover, in which the master waits for the replica to catch up.
                 Failover.Start(manual: true, requested.IsCoordinated || (QuorumReplicaSelection.IsNeeded(State) && !State.Master.IsDown));
                 break;
             case FailoverRequested:
@@ -278,7 +267,7 @@ public sealed class MasterMonitor
             case ReplicaRemoved dismissed:
                 Forget(dismissed.Address, dismissed.IsElsewhere);
 
-                // A replica that has moved to another shard tells the other sentinels itself.
+                // Tell the other sentinels to forget the replica, unless it has moved to another shard; in that case the replica tells them itself.
                 if (!dismissed.IsElsewhere)
                 {
                     State.Outbox.Add(new BroadcastToSentinels(new ReplicaForgotten(Name, State.Identity.Id, dismissed.Address)));
@@ -360,7 +349,7 @@ public sealed class MasterMonitor
             _objective.Check();
         }
 
-        // Loop twice, so that when a failover ends the new master is checked in the same step.
+        // Loop twice, so that when a failover ends, the sentinel checks at once whether the new master needs a failover too.
         for (var round = 0; round < 2; round++)
         {
             if (!Failover.IsRunning)
@@ -418,7 +407,7 @@ public sealed class MasterMonitor
         var isFailingOver = Failover.IsRunning || State.Master.IsObjectivelyDown;
         return instance switch
         {
-            // The replica pushes each change itself. Only the sentinel that chooses among the replicas needs a fresh INFO.
+            // A replica that pushes its status changes to the sentinels needs no frequent INFO polls. Only the sentinel that runs a failover, and so chooses among the replicas, needs fresh INFO.
             WatchedReplica { PushesStatus: true, CameBack: false } when !Failover.IsRunning => timings.InfoPeriodMs,
             WatchedReplica when isFailingOver => timings.UrgentInfoPeriodMs,
             WatchedReplica { CameBack: true } => timings.UrgentInfoPeriodMs,
@@ -426,7 +415,7 @@ public sealed class MasterMonitor
             // Poll INFO often to discover the replicas of a master that does not push its status. The replicas of a master that does push it announce
             // themselves.
             WatchedMaster { PushesStatus: false } when State.Replicas.Count == 0 => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
-            // Only INFO shows whether a master that is silent on the cluster port still has its lease.
+            // Poll INFO often if a quorum's master does not push its status over the cluster port, because only INFO then shows whether it still has its lease.
             WatchedMaster { PushesStatus: false, Quorum: not null } => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
             _ => timings.InfoPeriodMs,
         };
@@ -448,7 +437,7 @@ public sealed class MasterMonitor
         next = Math.Min(next, _redisSentinels.NextDeadline);
         next = Math.Min(next, _tilt.NextDeadline);
         next = Math.Min(next, Failover.IsRunning ? Failover.NextDeadline() : _schedule.NextDeadline);
-        // Never return a past deadline, which would make the host spin.
+        // Never return a deadline in the past, which would make the caller busy-loop.
         return Math.Max(next, State.Now + 1);
     }
 
@@ -472,9 +461,7 @@ public sealed class MasterMonitor
         State.Outbox.Add(new SummaryChanged(summary));
     }
 
-    /// <summary>
-    /// The addresses of the non-master instances that match the predicate. Returns the previous set if it is unchanged, because this runs at every step.
-    /// </summary>
+    /// <summary>The addresses of the monitored instances, other than the current master, that match the predicate. Reuses the previous set if it is unchanged, to avoid an allocation each time the monitor runs.</summary>
     private AddressSet AddressesWhere(AddressSet? last, Predicate<WatchedInstance> isOne)
     {
         last ??= AddressSet.Empty;
@@ -570,7 +557,7 @@ public sealed class MasterMonitor
         State.LeaderEpoch = restored.LeaderEpoch;
         State.MasterEpoch = restored.MasterEpoch;
         State.PromisedElsewhereSince = restored.HasPromisedElsewhere ? State.Now : null;
-        // No failover has happened in config epoch 0, so the configured address applies; it may have been edited since.
+        // Use the persisted master address only if a failover has happened (config epoch above 0). Otherwise use the configured address, which an operator may have changed since the state was saved.
         if (restored.ConfigEpoch > 0 && restored.Address != State.Master.Address)
         {
             State.Master = new WatchedMaster(State, restored.Address);
@@ -578,7 +565,7 @@ public sealed class MasterMonitor
 
         State.Master.IsConfirmed = restored.IsConfirmed;
         HostPort[] known = [restored.Address, .. restored.Replicas];
-        // If the configured master is none of the known nodes, it belongs to another cluster, and they must not be made to follow it.
+        // Restore the persisted replicas only if the configured master is one of the persisted nodes. Otherwise that master belongs to another cluster, and those nodes must not be made to replicate from it.
         foreach (var address in known.Contains(State.Master.Address) ? known : [])
         {
             if (address != State.Master.Address && State.FindReplica(address) is null)

@@ -61,7 +61,7 @@ internal static partial class Daemon
                 }
                 catch (SocketException)
                 {
-                    // The daemon has not reported readiness yet.
+                    // The receive timed out because the daemon has not reported readiness yet; keep waiting.
                 }
             }
             return server.HasExited ? server.ExitCode : ExitCodes.Ok;

@@ -10,10 +10,7 @@ public sealed record SecretFile(string Setting, string Path)
     /// <summary>The secret's current value.</summary>
     public RotatingSecret Secret { get; } = new(SecretPair.None);
 
-    /// <summary>
-    /// The secret's file and then its previous file. A rotation writes the previous file first, so reading in this order never finds a new secret without the
-    /// old one.
-    /// </summary>
+    /// <summary>The paths of the secret's file and of its <c>.previous</c> file, in the order in which they must be read. A rotation writes the <c>.previous</c> file first, so a reader never sees the new secret without the old one.</summary>
     public IReadOnlyList<string> Paths => [Path, PreviousPath];
 
     /// <summary>Whether the secret decrypts a private key. Such a secret may be empty, and changes together with the key.</summary>
@@ -30,7 +27,7 @@ public sealed record SecretFile(string Setting, string Path)
 
     private string PreviousPath => Path + ".previous";
 
-    /// <summary>Takes the secret from a read of <see cref="Paths"/>. Returns why it cannot be used, or null.</summary>
+    /// <summary>Extracts the secret from file contents that were read from <see cref="Paths"/>. Returns an error message if the secret is unusable, otherwise null.</summary>
     public string? TryRead(FileContents contents, out SecretPair secret)
     {
         secret = SecretPair.None;
@@ -81,7 +78,7 @@ public sealed record SecretFile(string Setting, string Path)
             return "";
         }
 
-        // Bytes that are not UTF-8 all decode to the same character, so different secrets would become equal.
+        // Reject a secret that is not valid UTF-8. All invalid bytes decode to the same replacement character, so different secrets would become equal.
         if (text.AsSpan().ContainsAny('\0', '\uFFFD'))
         {
             throw new FormatException($"{path} is not UTF-8 text");

@@ -17,7 +17,7 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     /// <summary>How long an imbalance must last before slots move, so that a bulk load does not trigger a move.</summary>
     private const long UnevenMs = 60_000;
 
-    /// <summary>Planning examines all shards, so while they are balanced only about this many plans are made per round of load reports.</summary>
+    /// <summary>While the shards are balanced, the rebalancing planner runs only about this many times in the period in which every shard reports its load once, because each run examines all shards.</summary>
     private const int PlansPerRound = 8;
 
     private readonly Dictionary<string, (ShardLoad Load, long At)> _loads = new(StringComparer.Ordinal);
@@ -56,12 +56,12 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
         _unplannedReports = 0;
         var known = KnownLoads(view, now);
 
-        // A shard that has never been in the slot map is new.
+        // Treat a shard that is not listed in the slot map as newly added: it has yet to get its share of the slots.
         _withoutShare.UnionWith(known.Select(one => one.ShardName).Where(name => map.IndexOf(name) < 0));
         _withoutShare.RemoveWhere(name => RebalancePlanner.HasItsShare(map, name, known.Count));
         if (FindShare(map, view, known, now) is not { } share)
         {
-            // A new shard with few slots needs no more if those slots already carry enough load.
+            // If the planner proposes no move, stop treating shards that own some slots as new: their few slots already carry enough load.
             if (map.Moves.Count == 0 && KnowsAll(view, known))
             {
                 _withoutShare.ExceptWith(known.Select(one => one.ShardName).Where(name => map.RangesOf(name).Count > 0 && !Except.Contains(name)));
@@ -123,7 +123,7 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
             .Select(told => told.Load with { Leaves = told.Load.Leaves || isEmptied(told.Load.ShardName, now) }),
     ];
 
-    /// <summary>The average is meaningful only if the loads of all watched shards are known.</summary>
+    /// <summary>Whether the load of every monitored shard is known. Rebalancing needs them all to compute a meaningful average load.</summary>
     private bool KnowsAll(ClusterView view, List<ShardLoad> known) =>
         !view.Shards.Select(shard => shard.Name).Except(known.Select(one => one.ShardName)).Any(isWatched);
 

@@ -2,12 +2,7 @@ using System.Diagnostics;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>
-/// Adds and removes keys, times every change, and prints the slowest: resizing a table must never stall a command. The run is repeated identically, so a change
-/// that is slow every time can be told from one that the machine delayed once. Processor time is a second check. Reading it is a system call, so it is measured
-/// per <see cref="KeyChangeTimer.GroupSize"/> changes and is an upper bound for each. A similar time spent on a preallocated array shows the machine's own
-/// stalls, which a virtual machine counts as processor time.
-/// </summary>
+/// <summary>Checks that resizing the hash table never stalls a command: adds and removes keys, times every change, and prints the slowest. The same run is repeated, to distinguish a change that is always slow from one that the machine delayed once. CPU time serves as a second check. Reading it takes a system call, so it is measured per group of <see cref="KeyChangeTimer.GroupSize"/> changes, which gives an upper bound for each change. A baseline of similar length on a preallocated array shows the machine's own stalls, which a virtual machine counts as CPU time.</summary>
 internal static class TableResizeLatencyProbe
 {
     private const int Rounds = 3;
@@ -51,7 +46,7 @@ internal static class TableResizeLatencyProbe
         removing.Time(static (it, i) => it.Database.Remove(it.Key(i)), data);
     }
 
-    /// <summary>Preallocated memory; one pass over it takes about as long as changing a key.</summary>
+    /// <summary>A preallocated array that serves as a baseline: a few random accesses to it take about as long as changing a key.</summary>
     private sealed class PreallocatedMemory
     {
         private const int StepsPerWalk = 3;
@@ -120,7 +115,7 @@ internal static class TableResizeLatencyProbe
             [.. Enumerable.Range(0, values.Length).OrderByDescending(index => values[index]).Take(count).Select(index => (index, values[index]))];
     }
 
-    /// <summary>The minimum and maximum duration of each measured item.</summary>
+    /// <summary>The shortest and longest duration of each timed operation across the benchmark's repetitions.</summary>
     private sealed class DurationRanges
     {
         public DurationRanges(int count)

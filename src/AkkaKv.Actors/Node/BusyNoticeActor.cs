@@ -65,7 +65,7 @@ internal sealed class BusyNoticeActor : HandlerActor
 
         var forMs = Math.Max(_probe.Check(_machine.Clock.MonotonicMs, lateMs), _machine.Network.LongestStallMs);
 
-        // An idle node is checked less often: a new stall needs the whole reporting threshold before it must be reported.
+        // Check an idle node for stalls less often. That is safe, because a new stall need not be reported until it has lasted for the whole reporting threshold.
         ScheduleCheck(forMs == 0 && _probe.IsIdle ? Math.Max(_intervalMs, ReportThresholdMs) : _intervalMs);
         if (forMs >= ReportThresholdMs)
         {

@@ -1,12 +1,9 @@
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>Decides when a checkpoint round starts, whether it may become a restore point, and whether the masters hold back their replies for it.</summary>
+/// <summary>Decides when a continuous backup next requests a checkpoint from all masters, whether those checkpoints may become a restore point, and whether the masters must pause their client replies meanwhile.</summary>
 internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, ClusterLayoutMonitor cluster, RestorePointQueue points)
 {
-    /// <summary>
-    /// The ratio of the interval between two checkpoint pauses, in which masters hold back their replies, to the length of one pause. It keeps clients waiting
-    /// for at most 2% of the time.
-    /// </summary>
+    /// <summary>The interval between two backup checkpoint pauses, as a multiple of the length of one pause. Masters withhold their replies during a pause, so this keeps clients waiting for at most 2% of the time.</summary>
     public const int HoldSpacing = 50;
 
     private const long StragglerWaitMinMs = 500;

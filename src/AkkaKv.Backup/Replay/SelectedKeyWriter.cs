@@ -23,7 +23,7 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
 
     public SwapDbMap Databases => databases;
 
-    /// <summary>Whether a write was skipped because the selection lacks a key that the write reads. The selected keys are wrong from that write on.</summary>
+    /// <summary>Whether a write was skipped during replay because it reads a key that is not selected for the restore. From that write on, the selected keys have wrong values.</summary>
     public bool LacksInput { get; private set; }
 
     /// <summary>Writes a string key that is selected for replay to the target.</summary>
@@ -78,9 +78,7 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
         }
     }
 
-    /// <summary>
-    /// Notes a key that is not replayed. Verification uses this to find the keys that show that the source cluster was itself in the middle of a restore.
-    /// </summary>
+    /// <summary>Records a key that is left out of the replay. Backup verification looks among such keys for marker keys, which show that the source cluster was itself in the middle of a restore.</summary>
     public void Skip(ReadOnlySpan<byte> key, bool exists)
     {
         if (target is VerifyingTarget check && selection.Slots.Has(KeySlot.Of(key)))
@@ -89,9 +87,7 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
         }
     }
 
-    /// <summary>
-    /// Removes the temporary keys that were replayed only because selected keys derive from them, if their original names hash to the given slots.
-    /// </summary>
+    /// <summary>Removes helper keys from the restore target: keys that were replayed under temporary names only because selected keys are computed from them. Only those whose original names hash to the given slots are removed.</summary>
     public async Task RemoveInputsAsync(SlotSet slots, CancellationToken stop)
     {
         foreach (var input in selection.Inputs.Where(input => slots.Has(KeySlot.Of(input))))
@@ -155,7 +151,7 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
 
     private Arguments NeededPart(CommandRow row, in Arguments command, int needed)
     {
-        // MSETNX is propagated only if it has set its keys.
+        // Replay MSETNX as MSET, because a master propagates MSETNX only if it did set its keys.
         Begin(row.Name == "msetnx" ? "MSET"u8 : command[0]);
         if (row.Name == "msetex")
         {

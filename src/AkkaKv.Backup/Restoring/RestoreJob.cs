@@ -36,8 +36,7 @@ internal static class RestoreJob
             }
             catch (BackupException) when (source.IsHalfRestored && options.AtMs is null)
             {
-                // A continuous backup of the target cluster has archived an interrupted run of this same restore. The key by which that run marked the target
-                // as unfinished holds the restore time that the run chose.
+                // The newest restore point is itself half restored: a continuous backup of the target cluster captured it during an interrupted run of this same restore. Retry with the time that the interrupted run chose, which is stored in its marker key on the target.
                 if (FindInterruptedTime(await cluster.InspectAsync(stop), options) is not { } timeMs || timeMs >= point.TimeMs
                     || (await archive.FindPointsAsync(timeMs, stop)).Before is not { } chosen)
                 {
@@ -81,10 +80,7 @@ internal static class RestoreJob
     private static IReplayTarget Limit(ClusterTarget cluster, RestoreOptions options) =>
         options.Match is { } glob ? new KeyPatternTarget(cluster, glob) : cluster;
 
-    /// <summary>
-    /// The prefix of the description that a running restore stores in the target's marker key. It records which keys the restore is replacing, in case it is
-    /// interrupted. The glob is quoted in pieces, because a long quotation would be truncated.
-    /// </summary>
+    /// <summary>Builds the start of the description that a running restore stores in its marker key on the target. That text records which keys the restore replaces, in case it is interrupted. The glob pattern is quoted in chunks, because the quoting function truncates long input.</summary>
     private static string ScopeOf(RestoreOptions options) =>
         options.Match is { } glob ? $"keys that match {string.Concat(glob.Chunk(100).Select(piece => IncompatibleKey.Quote(piece)))} from " : "all keys from ";
 
@@ -99,7 +95,7 @@ internal static class RestoreJob
     {
         var report = await source.CheckAsync((await AdmitAsync(cluster, options, stop)).Databases, stop);
 
-        // Clients may have written while the files were checked.
+        // Check the target cluster again, because clients may have written to it while the backup files were being verified.
         var state = await AdmitAsync(cluster, options, stop);
         var users = new AclUserRestorer(options.Match is null ? source.Users : [], state, options.Replaces);
         var warnings = report.Warnings.ToList();

@@ -12,14 +12,12 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
 {
     private const int PairsPerCommandMax = 256;
 
-    /// <summary>Limits the cross-shard commands of a round, because the values that they read are all in memory at once.</summary>
+    /// <summary>The maximum number of cross-shard commands that are applied to the restore target at a time, because the values that they read are all in memory at once.</summary>
     private const int CrossingsPerRoundMax = 16;
 
     private readonly BitArray _waitingSlots = new(KeySlot.Count);
 
-    /// <summary>
-    /// For each shard, the entries of the batch that are sent to it in this round, and the batch entry from which each command of its transaction came.
-    /// </summary>
+    /// <summary>Two lists for each shard: the indexes of the batch entries that the current round sends to the shard, and for each command in the shard's transaction, the index of the batch entry that produced it.</summary>
     private readonly List<(List<int> Entries, List<int> Origins)> _parts = [];
     private readonly List<(int Slot, BackupException Error)> _errors = [];
 
@@ -188,7 +186,7 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
                 RequestWriter.WriteArgument(output, "MSET"u8);
             }
 
-            // Copy adjacent entries in one call, because the master is idle meanwhile.
+            // Copy adjacent batch entries to the output in one call. Speed matters, because the target's master is idle while the request is being built.
             for (var start = next; next < end; next++)
             {
                 if (next + 1 < end && entries[next + 1] == entries[next] + 1)

@@ -15,7 +15,7 @@ internal sealed class TargetKeyRemover(TargetMasters masters, TargetOwnership cl
             await FlushAsync(database, stop);
         }
 
-        // After a flush, this scan finds only keys that escaped it through a slot move.
+        // Scan each shard for keys to remove. If the shards were just flushed, the scan finds only keys that the flush missed because their slot was moving.
         while (!slots.IsEmpty)
         {
             TargetShard? shard = null;

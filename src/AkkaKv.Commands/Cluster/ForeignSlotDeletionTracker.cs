@@ -2,11 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>
-/// Tracks the hash slots of other shards whose owner provably has the keys, so that this node may delete its copies. The only proof is a slot move that this
-/// node saw both in progress and finished, or the word of an import's source. A slot map that merely names another owner proves nothing: the keys may come from
-/// a backup, and the map from sentinels that lost their state.
-/// </summary>
+/// <summary>Tracks which hash slots this node may delete its keys from, because another shard owns the slot and provably has the keys. The only proofs are a slot move that this node saw both in progress and finished, or an instruction from the source of a move into this node. A slot map that merely names another owner proves nothing: the keys may come from a backup, and the map from sentinels that lost their state.</summary>
 internal sealed class ForeignSlotDeletionTracker
 {
     private readonly SlotKeyOrigin[] _origins = new SlotKeyOrigin[KeySlot.Count];
@@ -19,20 +15,17 @@ internal sealed class ForeignSlotDeletionTracker
         /// <summary>The slot's keys were copied from or to another shard, and may be part of an import that can still complete.</summary>
         Copied,
 
-        /// <summary>The slot's owner has the keys, and no move needs the local copies.</summary>
+        /// <summary>The shard that owns the hash slot has its keys, and no slot move needs this node's copies of them.</summary>
         Obsolete,
     }
 
-    /// <summary>Whether the keys of a slot may be deleted.</summary>
+    /// <summary>Whether this node may delete its copies of a hash slot's keys, because the slot's owner is known to have them.</summary>
     public bool AllowsRemoval(int slot) => _origins[slot] == SlotKeyOrigin.Obsolete;
 
     /// <summary>Whether the keys of a slot may exist nowhere else.</summary>
     public bool MayBeOnlyCopy(int slot) => _origins[slot] == SlotKeyOrigin.Unknown;
 
-    /// <summary>
-    /// Updates which hash slots' keys may be deleted, when a new slot map arrives. If the map's version is not newer than the last one, all earlier proof that
-    /// other shards have those keys is discarded.
-    /// </summary>
+    /// <summary>Updates, from a new slot map, the set of other shards' hash slots whose keys this node may delete. If the map's version is not newer than the previous map's, the node forgets all it knew about which keys other shards safely have.</summary>
     /// <param name="shard">The name of this node's shard.</param>
     /// <param name="before">The last slot map that this process knew; null if it knew none.</param>
     /// <param name="after">The new slot map.</param>
@@ -88,7 +81,7 @@ internal sealed class ForeignSlotDeletionTracker
         }
     }
 
-    /// <summary>Records that an import begins into the move's slots, which are empty.</summary>
+    /// <summary>Records that this node has begun to import the keys of a slot move. The slots are empty on this node at that point.</summary>
     public void BeginImport(SlotMove move)
     {
         foreach (int slot in SlotsOf(move))

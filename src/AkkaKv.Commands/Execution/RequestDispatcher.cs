@@ -121,7 +121,7 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
     /// <summary>Executes another client's request while a script has exceeded the busy threshold.</summary>
     public ExecutionResult DispatchWhileBusy(ClientSession session, in Arguments request, bool isEval)
     {
-        // Unknown commands get their usual error, not BUSY.
+        // Look up the command first, so that an unknown command gets its usual error rather than BUSY while a script is running.
         CommandRow? row = session.Commands.FindForCall(request) ?? NodeHandshakeCommands.FindForCall(session, request);
         session.LastCommand = row;
         if (row is null)
@@ -156,7 +156,7 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
         _runner.CallNested(session, row, request);
         if (row.Name == "shutdown" && session.Reply.ErrorCount == errors)
         {
-            // The server stops without saving, so the script's partial writes are discarded anyway.
+            // Kill the running script even if it has written data: the server is shutting down without saving, so the partial writes are discarded anyway.
             _engine.Scripts.Running.Kill("ERR The server is shutting down");
         }
 

@@ -65,7 +65,7 @@ internal sealed class RequestRejections(CommandEngine engine)
             }
             else
             {
-                // Redis omits the generic ERR prefix from an embedded error.
+                // Like Redis, drop the generic ERR prefix from an error that is quoted inside an EXECABORT error.
                 ReadOnlySpan<byte> reason = error.StartsWith("ERR "u8) ? error["ERR ".Length..] : error;
                 session.Reply.Error("EXECABORT Transaction discarded because of: " + Encoding.Latin1.GetString(reason));
             }
@@ -75,7 +75,7 @@ internal sealed class RequestRejections(CommandEngine engine)
             session.Reply.Error(error);
         }
 
-        // CLIENT CACHING applied to this command, and must not carry over to the next.
+        // A preceding CLIENT CACHING applies to one command only. Reset it even though this command was rejected, so that it does not carry over to the next command.
         if (session is { Transaction: null, Tracking: { } tracking } && row?.Parent?.Name != "client")
         {
             tracking.IsCachingGiven = false;

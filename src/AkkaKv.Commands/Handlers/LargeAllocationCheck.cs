@@ -8,13 +8,10 @@ namespace AkkaKv.Commands.Handlers;
 /// </summary>
 internal static class LargeAllocationCheck
 {
-    // How far any write may exceed maxmemory without being refused.
+    // The number of bytes by which a write may exceed <c>maxmemory</c> before the check for large allocations refuses it.
     private const long ToleratedExcessBytes = 64 * 1024;
 
-    /// <summary>
-    /// Whether a value of <paramref name="bytes"/> may grow by <paramref name="addedBytes"/>. With an eviction policy, room is made afterwards, so only the
-    /// value itself must fit maxmemory. The same holds inside a transaction or a script, which was admitted as a whole and should not be cut short.
-    /// </summary>
+    /// <summary>Whether <c>maxmemory</c> allows a value of <paramref name="bytes"/> to grow by <paramref name="addedBytes"/>. With an eviction policy, other keys are evicted afterwards, so only the value itself must fit. Likewise only the value must fit inside a transaction or script, which has already passed the memory check and should not fail halfway.</summary>
     public static bool Fits(CommandContext context, long bytes, long addedBytes)
     {
         ServerSettings settings = context.Settings;

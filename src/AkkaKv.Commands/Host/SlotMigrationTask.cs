@@ -31,7 +31,7 @@ public sealed record SlotMigrationTask(string Id, IReadOnlyList<SlotRange> Slots
     /// <summary>When the slot migration task ended, in Unix milliseconds; null while it runs.</summary>
     public long? EndedAtMs { get; init; }
 
-    /// <summary>How long requests for the slots had to wait at the source.</summary>
+    /// <summary>How long the source shard paused requests for the migrating slots, in milliseconds.</summary>
     public long PauseMs { get; init; }
 
     /// <summary>The task's slots as CLUSTER MIGRATION STATUS shows them, where a single slot is written as a range too.</summary>

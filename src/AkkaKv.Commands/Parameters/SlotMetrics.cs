@@ -10,7 +10,7 @@ public enum SlotMetrics
     /// <summary>The processor time of each slot's commands.</summary>
     Cpu = 1,
 
-    /// <summary>The bytes of each slot's requests and replies.</summary>
+    /// <summary>The network traffic of each hash slot: the bytes of its requests and replies.</summary>
     Network = 2,
 
     /// <summary>The memory used by each slot's keys.</summary>

@@ -13,6 +13,6 @@ internal sealed record BlockedByQuery(RunningQuery Query, CommandRow Row, OwnedA
     /// <summary>The total run time of the search query over all its time slices.</summary>
     public long Nanoseconds { get; set; }
 
-    /// <summary>The query's node in the scheduler's round-robin list.</summary>
+    /// <summary>The search query's entry in the linked list from which the scheduler runs queries in round-robin order.</summary>
     public LinkedListNode<ClientSession>? Turn { get; set; }
 }

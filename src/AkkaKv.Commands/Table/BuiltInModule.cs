@@ -3,7 +3,7 @@ namespace AkkaKv.Commands.Table;
 /// <summary>A module of Redis 8 whose commands and types are built in. Frameworks look for it by its name before they use them.</summary>
 public sealed class BuiltInModule
 {
-    /// <summary>The version that loaded modules have in Redis 8.8: two decimal digits for each part.</summary>
+    /// <summary>The version number that loaded modules report in Redis 8.8, with two decimal digits each for the minor and patch version.</summary>
     private const int Redis88Version = 80800;
 
     private BuiltInModule(CommandRow[] rows)
@@ -69,10 +69,10 @@ public sealed class BuiltInModule
     /// <summary>The module's options as INFO shows them.</summary>
     public required string Options { get; init; }
 
-    /// <summary>The module's newest command. A server that knows it supports all of the module's types and write commands.</summary>
+    /// <summary>The command that was added to the module most recently. A server that knows this command supports all of the module's types and write commands.</summary>
     public required string NewestCommand { get; init; }
 
-    /// <summary>The arguments of the module's <c>loadmodule</c> line, each with the parameter that its value sets.</summary>
+    /// <summary>The arguments that the module accepts on its <c>loadmodule</c> line, each with the name of the configuration parameter that it sets.</summary>
     public IReadOnlyList<(string Name, string Parameter)> LoadArguments { get; init; } = [];
 
     /// <summary>Whether Redis shows the module's command names in upper case in errors, COMMAND and INFO.</summary>

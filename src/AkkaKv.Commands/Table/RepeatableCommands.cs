@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Table;
 /// <summary>Which requests a client library may send again after a lost connection, as many do by themselves.</summary>
 public static class RepeatableCommands
 {
-    /// <summary>Whether the command may be repeated whatever its options are.</summary>
+    /// <summary>Whether a client may safely resend the command after a lost connection, whatever its options are.</summary>
     public static bool Has(CommandRow command) => command.Has(CommandFlags.ReadOnly) || command.RepeatRule == WriteRepeatRule.Always;
 
     /// <summary>

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>How a request uses its keys, where that depends on its other arguments.</summary>
+/// <summary>Determines how a request accesses its keys (read, update or delete), for commands where that depends on their options.</summary>
 internal static class RequestKeyAccessFlags
 {
     /// <summary>

@@ -52,9 +52,7 @@ internal sealed partial record NodeDirectoryInfo(string Folder, string? Address)
         }
     }
 
-    /// <summary>
-    /// Reads which process a directory belongs to. Without an address file, the directory's name is the process's name, or its address if it looks like one.
-    /// </summary>
+    /// <summary>Reads the address of the process that owns a node directory. If the directory has no address file, its name is taken as the address if it looks like one, and otherwise as the process's name.</summary>
     public static NodeDirectoryInfo Of(IDisk disk, string directory)
     {
         var folder = Path.GetFileName(directory);

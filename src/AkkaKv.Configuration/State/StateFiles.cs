@@ -7,7 +7,7 @@ namespace AkkaKv.Configuration.State;
 /// <summary>Detects the files that nodes keep in their directories.</summary>
 internal static class StateFiles
 {
-    /// <summary>The data that a node with these settings would load from a directory: the names of an RDB file and of an append-only file.</summary>
+    /// <summary>Lists the names of the RDB and append-only files in a directory that a node with these settings would load.</summary>
     public static IReadOnlyList<string> Data(IDisk disk, string directory, NodeSettings settings)
     {
         var found = new List<string>();

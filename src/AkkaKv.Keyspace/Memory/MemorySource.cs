@@ -7,7 +7,7 @@ internal abstract unsafe class MemorySource
     /// <exception cref="OutOfMemoryException">Memory is exhausted.</exception>
     public abstract byte* Map(nuint size);
 
-    /// <summary>Frees a block from <see cref="Map"/>.</summary>
+    /// <summary>Frees a memory block that <see cref="Map"/> returned.</summary>
     public abstract void Unmap(byte* block, nuint size);
 
     /// <summary>Releases the physical memory of whole system pages in a mapped block. They stay mapped and read as zero on next use.</summary>
@@ -16,7 +16,7 @@ internal abstract unsafe class MemorySource
     /// <summary>Prefaults part of a mapped block that is about to be written, instead of faulting on each system page. Only a hint.</summary>
     public abstract void Populate(byte* block, nuint size);
 
-    /// <summary>Takes a block of any size with undefined content, at a multiple of 16.</summary>
+    /// <summary>Allocates an uninitialised memory block of any size, aligned to 16 bytes.</summary>
     /// <exception cref="OutOfMemoryException">Memory is exhausted.</exception>
     public abstract byte* Allocate(nuint size);
 
@@ -24,7 +24,7 @@ internal abstract unsafe class MemorySource
     /// <exception cref="OutOfMemoryException">Memory is exhausted; the block is unchanged.</exception>
     public abstract byte* Resize(byte* block, nuint size);
 
-    /// <summary>Frees a block from <see cref="Allocate"/>.</summary>
+    /// <summary>Frees a memory block that <see cref="Allocate"/> returned.</summary>
     public abstract void Free(byte* block);
 
     /// <summary>The cache of freed large blocks; null if there is none.</summary>

@@ -8,7 +8,7 @@ using System.Runtime.Intrinsics.X86;
 namespace AkkaKv.Keyspace.Table;
 
 /// <summary>
-/// One cache line of the table: nine slots, each with a tag of 8 hash bits and an address of 48 bits.
+/// A hash table bucket that fills one cache line. It has nine entry slots, each with a tag (8 bits of the hash) and a 48-bit address. Its bytes are:
 /// <code>
 ///  0      1 if the last slot holds the address of another bucket of the same chain
 ///  1..9   tags; 0 = the slot is empty
@@ -32,7 +32,7 @@ internal unsafe struct Bucket
     private const int TagsAt = 1;
     private const uint AllSlots = (1u << Slots) - 1;
 
-    // The bucket's first entry address starts two bytes after this offset, so that reading an address as eight bytes never goes outside the bucket.
+    // The offset in a hash table bucket from which its six-byte entry addresses are read as eight-byte words. It lies two bytes before the first address, so that reading the last address does not go past the bucket's end.
     private const int WideAddressesAt = 8;
 
     [FieldOffset(0)]
@@ -44,10 +44,10 @@ internal unsafe struct Bucket
     /// <summary>The number of entries in this bucket, excluding its overflow buckets.</summary>
     public int Count => BitOperations.PopCount(Occupied);
 
-    /// <summary>A bit mask of the bucket's slots that hold an entry.</summary>
+    /// <summary>A bit mask of the occupied entry positions in this hash table bucket.</summary>
     public uint Occupied => ~MatchTag(0) & AllSlots & ~ChainBit;
 
-    /// <summary>A bit mask of the bucket's free slots.</summary>
+    /// <summary>A bit mask of the free entry positions in this hash table bucket.</summary>
     public uint Free => MatchTag(0) & ~ChainBit;
 
     // Buckets are always in native memory, so nothing needs to be pinned.
@@ -55,7 +55,7 @@ internal unsafe struct Bucket
 
     private readonly uint ChainBit => (uint)_chained << LastSlot;
 
-    /// <summary>Returns a bit mask of the bucket's slots that have this hash tag.</summary>
+    /// <summary>Returns a bit mask of the positions in this hash table bucket whose short hash (tag) equals the given one.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public uint MatchTag(byte tag)
     {
@@ -72,14 +72,14 @@ internal unsafe struct Bucket
         return tag == 0 ? (byte)1 : tag;
     }
 
-    /// <summary>The entry address stored in a slot of the bucket.</summary>
+    /// <summary>The address of the entry at a position in this hash table bucket.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public byte* AddressAt(int slot) => (byte*)(Unsafe.ReadUnaligned<ulong>(Start + WideAddressesAt + (slot * 6)) >> 16);
 
-    /// <summary>The hash tag stored in a slot of the bucket.</summary>
+    /// <summary>The short hash (tag) of the entry at a position in this hash table bucket.</summary>
     public byte TagAt(int slot) => Start[TagsAt + slot];
 
-    /// <summary>Stores a hash tag and an entry address in a slot of the bucket.</summary>
+    /// <summary>Stores an entry's address and its short hash (tag) at a position in this hash table bucket.</summary>
     public void Set(int slot, byte tag, byte* address)
     {
         Debug.Assert(tag != 0 && !(slot == LastSlot && _chained != 0));
@@ -103,10 +103,7 @@ internal unsafe struct Bucket
         SetAddress(slot, null);
     }
 
-    /// <summary>
-    /// Links <paramref name="next"/> as this bucket's overflow bucket. The link takes this bucket's last position, so the entry stored in that position must
-    /// already have been moved to the overflow bucket.
-    /// </summary>
+    /// <summary>Links <paramref name="next"/> as this hash table bucket's overflow bucket. The pointer to it overwrites this bucket's last entry, so that entry must already have been moved to the overflow bucket.</summary>
     public void SetNext(Bucket* next)
     {
         Debug.Assert(_chained == 0);
@@ -115,7 +112,7 @@ internal unsafe struct Bucket
         _chained = 1;
     }
 
-    /// <summary>Makes this bucket the last of its chain, and stores an entry in the slot that held the next bucket's address.</summary>
+    /// <summary>Unlinks this hash table bucket's overflow bucket, and stores an entry in the position that held the link.</summary>
     public void EndChain(byte tag, byte* address)
     {
         Debug.Assert(_chained == 1);

@@ -20,6 +20,6 @@ internal enum ClusterMemberStatus
     /// <summary>The other members have declared the node dead.</summary>
     Down,
 
-    /// <summary>The node is no longer a member.</summary>
+    /// <summary>The node has been removed from the cluster's membership.</summary>
     Removed,
 }

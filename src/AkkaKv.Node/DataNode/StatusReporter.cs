@@ -29,7 +29,7 @@ internal sealed class StatusReporter(DataNodeContext context, CommandEngine engi
             return;
         }
 
-        // Make routers hold new requests for the successor. If a sentinel requested the failover, it has notified them already.
+        // When a planned failover begins, tell the routers to hold new requests until there is a new master. If a sentinel requested the failover, it has already told them.
         if (replication.IsFailingOver && !_wasFailingOver)
         {
             context.Shell.Announcer.Post(new HandoverNotice(context.ShardName));
@@ -47,7 +47,7 @@ internal sealed class StatusReporter(DataNodeContext context, CommandEngine engi
         context.Shell.Announcer.Post(status);
     }
 
-    /// <summary>Reads the node's status for the sentinels. This method runs at every cron, so it does not gather all that INFO shows.</summary>
+    /// <summary>Reads the node's status for the sentinels. This method runs at every tick of the server's periodic timer, so it gathers much less than INFO does.</summary>
     private DataNodeStatus ReadStatus()
     {
         var master = replication.Upstream;

@@ -50,7 +50,7 @@ internal sealed class MemberDiagnostics
     /// <summary>Explains why a new master cannot lead its quorum yet, and what the operator can do; null if enough members are connected.</summary>
     /// <param name="self">The master's own member state.</param>
     /// <param name="members">The addresses of the quorum members.</param>
-    /// <param name="hasPast">Whether the shard has acknowledged writes that could be missing.</param>
+    /// <param name="hasPast">Whether the shard may have acknowledged writes before, which the new master must not lose.</param>
     /// <param name="acceptLoss">The command that lets the shard continue and accept the loss of writes.</param>
     /// <param name="nowMs">The current monotonic time in milliseconds.</param>
     public string? Explain(QuorumMemberState self, IReadOnlyList<string> members, bool hasPast, string acceptLoss, long nowMs)

@@ -18,9 +18,7 @@ namespace AkkaKv.Node.Durability;
 /// <param name="KeptBy">The durability level of the writes that the node confirms.</param>
 /// <param name="Boot">The machine's boot id when the file was written.</param>
 /// <param name="KeptUntil">An offset that the append-only file had reached when quorum.json was written; null if unknown.</param>
-/// <param name="Earlier">
-/// The previous member states, oldest first. They are kept while the data files may still lack the last epoch announcement or replication id.
-/// </param>
+/// <param name="Earlier">The node's previous states as a quorum member, oldest first. They are kept as long as the data files may not yet contain the master's latest epoch announcement or replication id.</param>
 internal sealed record QuorumFileContent(
     int Format,
     long Epoch,
@@ -37,7 +35,7 @@ internal sealed record QuorumFileContent(
 {
     public const int CurrentFormat = 1;
 
-    /// <summary>The newest member state that applies to data with this replication id and offset; null if none does.</summary>
+    /// <summary>The node's newest recorded quorum state that is valid for data with the given replication id and offset; null if there is none.</summary>
     public MemberStateAtEpoch? Find(string history, long offset) => (Earlier ?? [])
         .Append(new MemberStateAtEpoch(Epoch, Members, IsWhole, History, MarkedAt))
         .LastOrDefault(standing => standing is { Members: not null } && standing.History == history && offset >= standing.MarkedAt);
@@ -46,7 +44,7 @@ internal sealed record QuorumFileContent(
 /// <summary>A node's quorum member state, valid from the point in the replication stream at which a master announced its epoch and members.</summary>
 /// <param name="Epoch">The epoch that the master announced in the replication stream.</param>
 /// <param name="Members">The quorum members that the master announced in the replication stream.</param>
-/// <param name="IsWhole">Whether the node had every write that it had confirmed.</param>
+/// <param name="IsWhole">Whether the node still had every write that it had confirmed to a master.</param>
 /// <param name="History">The replication id of the node's data when the master announced its epoch.</param>
 /// <param name="MarkedAt">The replication offset just after the master's epoch announcement.</param>
 internal sealed record MemberStateAtEpoch(long Epoch, IReadOnlyList<string> Members, bool IsWhole, string History, long MarkedAt);
@@ -54,7 +52,7 @@ internal sealed record MemberStateAtEpoch(long Epoch, IReadOnlyList<string> Memb
 /// <summary>The durability level of the writes that a node confirms, from the weakest to the strongest.</summary>
 internal enum DurabilityLevel
 {
-    /// <summary>In memory only: the writes are lost when the process is killed.</summary>
+    /// <summary>The writes are only in memory, and are lost when the process is killed.</summary>
     Memory,
 
     /// <summary>Written to the append-only file but not fsynced: the writes can be lost when the machine stops.</summary>

@@ -14,12 +14,10 @@ internal sealed class DeferredReplies
     private readonly Queue<(ClientConnection Connection, bool NeedsLease)> _unsent = new();
     private readonly Queue<ClientConnection> _sent = new();
 
-    /// <summary>Whether the running batch may defer its replies.</summary>
+    /// <summary>Whether replies may be deferred until the current group of request batches has been executed.</summary>
     public bool IsEnabled { get; set; }
 
-    /// <summary>
-    /// Defers a connection's replies. The connection does not receive until the replies are sent, because the end of its input would close it.
-    /// </summary>
+    /// <summary>Defers a connection's replies. The connection stops reading from its socket until the replies are sent, because reaching the end of its input would close it.</summary>
     public void Add(ClientConnection connection, bool needsLease) => _unsent.Enqueue((connection, needsLease));
 
     /// <summary>Sends all deferred replies. It is safe to call this while a command is executing.</summary>

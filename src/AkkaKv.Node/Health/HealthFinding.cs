@@ -20,7 +20,7 @@ internal sealed record HealthFinding(string Kind, Severity Severity, string Head
     /// <summary>Suggested shell commands. None of them may lose data.</summary>
     public IReadOnlyList<string?> Commands { get; init; } = [];
 
-    /// <summary>Groups findings into problems, the worst first.</summary>
+    /// <summary>Groups health findings of the same kind, severity and wording into one problem each, and sorts the most severe first.</summary>
     public static HealthProblem[] Group(IEnumerable<HealthFinding> findings) =>
         [.. findings.GroupBy(one => (one.Kind, one.Severity, one.Headline, one.Advice)).Select(like => Join([.. like]))
             .OrderByDescending(problem => problem.Severity)];

@@ -16,12 +16,12 @@ internal sealed record OtherClusterNodes(ImmutableHashSet<HostPort> Addresses)
     /// <summary>Whether the process at this address belongs to another cluster.</summary>
     public bool Has(HostPort address) => !Addresses.IsEmpty && Addresses.Contains(address);
 
-    /// <summary>Returns a copy of the set of foreign nodes with the given address added or removed.</summary>
+    /// <summary>Returns this set of other clusters' nodes with the given address added or removed, leaving the original unchanged.</summary>
     public OtherClusterNodes With(HostPort address, bool isForeign) =>
         Has(address) == isForeign ? this : new(isForeign ? Addresses.Add(address) : Addresses.Remove(address));
 }
 
-/// <summary>An update of the cluster record, from the node's actor to the keyspace and the sentinel of the same process.</summary>
+/// <summary>Carries the node's current cluster id, its persisted slot map version and the known processes of other clusters. The node's actor sends it to the keyspace and the sentinel in the same process.</summary>
 /// <param name="ClusterId">The cluster id that this node reports as its own; see <see cref="Slots.ClusterIds"/>.</param>
 /// <param name="DurableMapVersion">The version of the slot map on this node's disk.</param>
 /// <param name="Foreign">The processes whose messages must be dropped.</param>

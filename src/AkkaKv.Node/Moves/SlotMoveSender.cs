@@ -39,18 +39,16 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     private long _dumped;
     private bool _hasSentIndexes;
 
-    /// <summary>
-    /// The number of commands sent up to and including the last command of the key copy. Each copy command may carry hundreds of keys or elements.
-    /// </summary>
+    /// <summary>The number of commands sent to the slot move's target up to the end of the initial copy of the keys. Each command of that copy may carry hundreds of keys or elements.</summary>
     private long _sentWithCopy;
 
-    /// <summary>Commands that the target had not answered at the last <see cref="TakeReplies"/>.</summary>
+    /// <summary>The number of commands that the slot move's target had not answered as of the last <see cref="TakeReplies"/>.</summary>
     public long Unanswered => _sentCommands - _answered;
 
-    /// <summary>Commands that the target has yet to execute, sent or not.</summary>
+    /// <summary>The number of commands that the slot move's target has yet to execute, including those not sent to it yet.</summary>
     public long Backlog => Unanswered + _stream!.CommandCount - _streamed;
 
-    /// <summary>The target's reply to the last <see cref="Ask"/>, as RESP; valid once <see cref="Unanswered"/> is 0.</summary>
+    /// <summary>The reply of the slot move's target to the last <see cref="Ask"/>, as RESP; valid once <see cref="Unanswered"/> is 0.</summary>
     public string Answer => link.Replies.Kept;
 
     /// <summary>The bytes that wait to be sent to the slot move's target.</summary>
@@ -62,15 +60,12 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     /// <summary>Whether buffered writes wait to be sent to the slot move's target.</summary>
     public bool HasWrites => _stream is { Output.IsEmpty: false };
 
-    /// <summary>Whether the writes to the slots during the copy exceed the buffer limit.</summary>
-    /// <remarks>
-    /// Writes queued in the connection count towards the buffer limit too. The copied keys queued ahead of them do not, because a single value may exceed the
-    /// limit.
-    /// </remarks>
+    /// <summary>Whether the writes buffered for the moving slots while their keys are copied exceed the buffer limit.</summary>
+    /// <remarks>Writes already queued on the connection to the slot move's target count towards the buffer limit too. Snapshot data queued ahead of them does not, because a single value may exceed the limit.</remarks>
     public bool IsOverrun => _stream!.Output.Length + Math.Min(link.UnsentBytes, _streamedBytes) > StreamBytesMax(
         host.Engine.Settings.MaxMemory, host.Engine.Server.Facts.SystemMemory);
 
-    /// <summary>Whether the target can take more keys now.</summary>
+    /// <summary>Whether the slot move's target can take more keys now.</summary>
     public bool HasRoom => link.UnsentBytes < UnsentBytesMax && Unanswered < UnansweredMax;
 
     /// <summary>Whether the slot move's target has nearly caught up, so that the remaining writes take only a moment.</summary>
@@ -103,10 +98,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         Send(request);
     }
 
-    /// <summary>
-    /// Sends the slot move's target a no-op write. Only a serving master accepts it, and with a quorum its reply proves that a majority has everything sent
-    /// before. IMPORTSLOTS proves neither, and if the moving slots are empty the target would get no other command.
-    /// </summary>
+    /// <summary>Sends the slot move's target a write that changes nothing, as a probe. Only a serving master accepts it, and in a shard with a quorum the reply proves that a majority has everything sent before. The probe is needed because the reply to IMPORTSLOTS proves neither, and empty slots produce no other command.</summary>
     public void SendProbe() => Send("DEL", _probeKey ??= FindProbeKey());
 
     /// <summary>Sends a request to the slot move's target.</summary>
@@ -164,9 +156,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         return true;
     }
 
-    /// <summary>
-    /// Sends the buffered writes. Returns false if there are none, or if the target is too far behind and <paramref name="everything"/> is not set.
-    /// </summary>
+    /// <summary>Sends the buffered writes to the slot move's target. Sends nothing and returns false if there are none, or if the target is too far behind and <paramref name="everything"/> is not set.</summary>
     public bool SendWrites(bool everything = false)
     {
         if (!HasWrites || (Unanswered >= UnansweredMax && !everything))
@@ -182,7 +172,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         return true;
     }
 
-    /// <summary>Sends all remaining data, after writes to the slots have stopped.</summary>
+    /// <summary>Sends all remaining data to the slot move's target, after writes to the moving slots have stopped.</summary>
     public void SendRest()
     {
         SendWrites(everything: true);
@@ -194,7 +184,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         SendIndexes();
     }
 
-    /// <summary>Buffers part of this node's propagated writes for the slot move's target.</summary>
+    /// <summary>Buffers bytes of a write command that this node propagates, so that they can be sent to the slot move's target.</summary>
     public void Append(ReadOnlySpan<byte> bytes) => _stream?.Append(bytes);
 
     /// <summary>Marks the end of a propagated command.</summary>
@@ -265,7 +255,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         link.Send(output);
     }
 
-    /// <summary>Finds a nonexistent key in the moving slots; its name contains the move's random id.</summary>
+    /// <summary>Builds the name of a key that hashes to one of the moving slots but does not exist, because the name contains the slot move's random id.</summary>
     private string FindProbeKey()
     {
         Span<byte> tag = stackalloc byte[16];

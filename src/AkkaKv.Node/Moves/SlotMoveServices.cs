@@ -24,10 +24,10 @@ internal sealed class SlotMoveServices(DataNodeContext context, CommandEngine en
 
     public CommandEngine Engine => engine;
 
-    /// <summary>The shards and their slots. Only a node of a cluster moves slots.</summary>
+    /// <summary>The cluster's shards and their slots. Never null, because slot moves run only on nodes in cluster mode.</summary>
     public ClusterState Cluster => engine.Cluster!;
 
-    /// <summary>The streams that receive the node's propagated writes.</summary>
+    /// <summary>The destinations to which this node propagates its writes.</summary>
     public WritePropagationTargets Streams => streams;
 
     /// <summary>This node's membership in the write quorum of its shard.</summary>
@@ -51,13 +51,13 @@ internal sealed class SlotMoveServices(DataNodeContext context, CommandEngine en
     /// <inheritdoc cref="Protocol.Credentials.ToCommands"/>
     public string[][] Login() => replication.Credentials.ToCommands();
 
-    /// <summary>Asks a sentinel for a change of the slot map. The next attempt goes to the next sentinel.</summary>
+    /// <summary>Asks one sentinel to change the slot map. Each retry asks a different sentinel, in turn.</summary>
     public void Ask(SlotChange change, int attempt) => context.Shell.Announcer.Post(new SlotChangeRequest(change, attempt));
 
     /// <summary>Reports this master's load to the sentinels.</summary>
     public void ReportLoad(ShardLoad load) => context.Shell.Announcer.Post(new ShardLoadReport(load));
 
-    /// <summary>Holds back requests for the moving slots, or executes those that have waited.</summary>
+    /// <summary>Pauses client requests for the hash slots that are being moved, or ends the pause and executes the waiting requests.</summary>
     public void HoldRequests(bool holds) => Engine.Slots.Hold(holds, NowMs);
 
     /// <inheritdoc cref="DataNodeContext.Later"/>

@@ -8,10 +8,10 @@ namespace AkkaKv.Node.Outbound;
 /// <param name="Error">The failure to connect, or a <see cref="TimeoutException"/>; otherwise null.</param>
 internal sealed record RespOutcome(RespCallStage Stage, IReadOnlyList<byte[]> Replies, Exception? Error)
 {
-    /// <summary>Whether the peer may have executed the commands. If false, it has certainly executed none of them.</summary>
+    /// <summary>Whether the other server may have executed the commands of this call. If false, it has certainly executed none of them.</summary>
     public bool WasSent => Stage >= RespCallStage.Sending;
 
-    /// <summary>The reply to the last command, or the error that a login or setup command got; null if neither has come.</summary>
+    /// <summary>The other server's reply to the last command, or its error reply to a login or setup command; null if neither has arrived.</summary>
     public RespValue? Answer => Stage is RespCallStage.Answered or RespCallStage.Refused ? Parse(Replies[^1]) : null;
 
     /// <summary>Parses a raw reply from <see cref="Replies"/>; null if the reply is malformed.</summary>

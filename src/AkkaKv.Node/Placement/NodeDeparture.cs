@@ -32,12 +32,12 @@ internal sealed class NodeDeparture(
     private bool _hasWarned;
     private bool _hasLoggedWait;
 
-    /// <summary>Whether the node is stopping and still waits for a verdict.</summary>
+    /// <summary>Whether this data node is shutting down and still waits for the sentinels' permission to stop.</summary>
     public bool IsWaiting => _asker is not null;
 
     private long Now => machine.Clock.MonotonicMs;
 
-    /// <summary>Starts asking whether the node may stop. The verdict is posted to <paramref name="asker"/>.</summary>
+    /// <summary>Starts asking the sentinels whether this data node may stop. Their decision is posted to <paramref name="asker"/>.</summary>
     public void Begin(AwaitLeavePermission ask, IMailbox asker)
     {
         var wait = _wait = new StopPermissionWait(ask.SinceMs, (long)timeout.TotalMilliseconds, Now);
@@ -51,7 +51,7 @@ internal sealed class NodeDeparture(
         turns.StartPeriodicTimer(nameof(NodeDeparture), TimeSpan.Zero, AskInterval, () => Ask(wait));
     }
 
-    /// <summary>Ends the wait for permission, and lets the node stop.</summary>
+    /// <summary>Ends the data node's wait for the sentinels' permission to stop, and lets the node shut down.</summary>
     public void End(NodeStopDecision verdict)
     {
         turns.CancelTimer(nameof(NodeDeparture));
@@ -85,7 +85,7 @@ internal sealed class NodeDeparture(
         wait.HearSentinel(Now);
         if (verdict == NodeStopDecision.GoAndRelease)
         {
-            // The keyspace must confirm that leaving the shard loses no data; its answer goes to ShardAssignment.
+            // Ask the keyspace to confirm that no data is lost if this node leaves its shard. The keyspace sends its answer to <c>ShardAssignment</c>.
             keyspace.Post(new ReleaseAssignment(IsByOperator: false));
         }
         else if (verdict != NodeStopDecision.Stay)

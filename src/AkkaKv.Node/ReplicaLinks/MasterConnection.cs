@@ -37,7 +37,7 @@ internal sealed class MasterConnection : TcpConnection
     /// <summary>Consumes the first bytes of <see cref="Unread"/>.</summary>
     public void Consume(int count) => InputStart += count;
 
-    /// <summary>Finds the complete commands in <see cref="Unread"/> and consumes them. Returns what is wrong with the stream, or null.</summary>
+    /// <summary>Parses and consumes the complete commands in <see cref="Unread"/>. Returns the protocol error if the master's replication stream is malformed, otherwise null.</summary>
     public string? ParseCommands()
     {
         Commands.Clear();
@@ -53,7 +53,7 @@ internal sealed class MasterConnection : TcpConnection
         Volatile.Write(ref _isResuming, 1);
         ContinueReceiving();
 
-        // Input that has arrived meanwhile is reported on this thread.
+        // If input from the master arrived during the call above, notify the link's actor now, on this thread.
         if (Interlocked.Exchange(ref _isResuming, 0) == 0)
         {
             _announce();

@@ -55,7 +55,7 @@ internal sealed class RouterCore
         _loops = [.. Enumerable.Range(0, machine.Network.SocketThreads).Select(thread => new RouterLoopHost(_context, common, hasShards, thread))];
     }
 
-    /// <summary>The sentinels that are asked for the master. With shards there are none, because the cluster names the masters.</summary>
+    /// <summary>The sentinels that the router asks for the master's address. Empty in a sharded cluster, where the router learns the masters from the cluster instead.</summary>
     public IEnumerable<HostPort> Sentinels => HasShards ? [] : _settings.Sentinels;
 
     /// <summary>The certificates for connections to sentinels and masters; null: without TLS.</summary>
@@ -148,7 +148,7 @@ internal sealed class RouterCore
 
         var named = new MasterAddress(change.Host, change.Port, change.ConfigEpoch);
 
-        // Sentinels may call the same node by its name over Akka.Cluster and by its address over RESP.
+        // One master may be reported by host name (over Akka.Cluster) and by IP address (over RESP), so check whether the two are the same host.
         if (_choice.Current is { } known && known != named && known with { Host = named.Host } == named)
         {
             _context.Machine.Network.AreSameHost(
@@ -188,7 +188,7 @@ internal sealed class RouterCore
         };
     }
 
-    /// <summary>The slot map still lists shards that have left, whose nodes are no longer known.</summary>
+    /// <summary>Lists each shard's master. Shards that have left the cluster are skipped: the slot map still names them, but their nodes are no longer known.</summary>
     private static List<(string, HostPort?)> MastersOf(ClusterView view) => view is { IsComplete: true, Map: { } map }
         ? [.. map.Shards.Select(view.Find).OfType<Shard>().Select(shard => (shard.Name, (HostPort?)shard.Master.Address))]
         : [("of all shards", null)];

@@ -11,7 +11,7 @@ namespace AkkaKv.Node.Router;
 /// <param name="Log">The router's log.</param>
 internal sealed record RouterContext(Machine Machine, IMailbox Router, TlsContext? LinkTls, ILog Log)
 {
-    /// <summary>Counts the bytes of clients and masters.</summary>
+    /// <summary>Counts the bytes that the router exchanges with clients and masters.</summary>
     public TrafficCounters Traffic { get; } = new();
 
     /// <summary>Assigns ids to new clients.</summary>
@@ -65,9 +65,7 @@ internal sealed class RouterLoopHost : IRouterHost
         return new LoopLockScope(this);
     }
 
-    /// <summary>
-    /// Runs work on the router loop. Sockets report some events from inside the loop's own calls, and those events wait until the call returns.
-    /// </summary>
+    /// <summary>Runs an action on the router's event loop. If called from inside the loop, as some socket callbacks are, the action is queued until the loop's current call returns.</summary>
     public void Run(Action work)
     {
         if (_gate.IsHeldByCurrentThread)
@@ -116,8 +114,7 @@ internal sealed class RouterLoopHost : IRouterHost
 
     void IRouterHost.Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside)
     {
-        // Our socket threads can serve only sockets opened by a blocking connect, which is quick for an address that has just answered. TLS needs the host name
-        // to check the certificate.
+        // The threads that serve client sockets can also serve this outgoing socket only if it is opened by a blocking connect. Such a connect is quick when we already have a connection to the same IP address. It is not used with TLS, which needs the host name to check the certificate.
         var request = beside is RouterSocket open && _context.LinkTls is null
             ? new ConnectRequest(open.RemoteEndPoint.Address.ToString(), master.Port) { SharesAcceptedThreads = true }
             : new ConnectRequest(master.Host, master.Port, _context.LinkTls);
@@ -203,9 +200,7 @@ internal sealed class RouterLoopHost : IRouterHost
         }
     }
 
-    /// <summary>
-    /// Holds the router loop's lock. On disposal the loop is flushed; on a socket thread, only after all events of the current event loop iteration.
-    /// </summary>
+    /// <summary>Holds the router loop's lock until disposed. Disposal also flushes the loop's pending output; on a socket thread the flush is postponed until all events of the current poll have been handled.</summary>
     public readonly struct LoopLockScope(RouterLoopHost host) : IDisposable
     {
         /// <inheritdoc/>

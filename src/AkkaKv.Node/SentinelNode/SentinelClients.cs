@@ -12,7 +12,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// wait.
 /// </summary>
 /// <param name="masters">The masters that the sentinel watches.</param>
-/// <param name="directory">The state that SENTINEL commands work on.</param>
+/// <param name="directory">The sentinel-wide state that SENTINEL commands read and change.</param>
 /// <param name="statistics">Provides the process figures for INFO.</param>
 /// <param name="shutdown">Performs the SHUTDOWN command.</param>
 /// <param name="access">The users that may log in on the sentinel's port.</param>
@@ -108,10 +108,7 @@ internal sealed class SentinelClients(
         CloseIfComplete(answer.Ticket, ticket);
     }
 
-    /// <summary>
-    /// Fails the requests of a monitor that has ended. A crashed monitor is replaced, but its requests are not repeated, because one of them may have caused
-    /// the crash.
-    /// </summary>
+    /// <summary>Fails the client requests that wait for a master's monitor actor that has stopped. A crashed monitor is replaced, but the requests are not retried, because one of them may have caused the crash.</summary>
     public void OnMonitorGone(IMailbox monitor)
     {
         var error = masters.Replace(monitor) ? MonitorFailed : "-ERR No such master with that name\r\n"u8;
@@ -352,7 +349,7 @@ internal sealed class SentinelClients(
 
     private sealed record PendingMonitorRequest(ConnectedClient Client, SentinelRoute Route)
     {
-        /// <summary>The master name for each monitor that got the request. The name may have a different monitor by now.</summary>
+        /// <summary>The monitors to which the client's request was sent, each with the name of its master. A master's monitor may have been replaced since.</summary>
         public Dictionary<IMailbox, string> Asked { get; } = [];
 
         public Dictionary<string, byte[]> Answers { get; } = new(StringComparer.Ordinal);

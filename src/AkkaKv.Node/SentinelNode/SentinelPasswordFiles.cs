@@ -42,7 +42,7 @@ internal sealed class SentinelPasswordFiles(SentinelProfile profile, WatchedMast
 
     private void RefreshLogins()
     {
-        // The refreshed passwords need not be saved now, because the next start computes the same result.
+        // The sentinel need not persist the passwords that it has just reread from its password files, because the next start derives the same ones.
         journal.Change(profile.Logins.Refresh(journal.State, log));
         if (journal.State.Options is { } options)
         {

@@ -19,7 +19,7 @@ public static class DurableFiles
     /// <summary>Syncs a file that the caller does not have open.</summary>
     public static void Sync(IDisk disk, string path)
     {
-        // Only Windows needs write access to fsync a file, and a backup may be read-only.
+        // Open the file read-only where possible, because it may be a read-only backup. Only Windows needs write access for an fsync.
         using var file = disk.Open(
             path, FileMode.Open, OperatingSystem.IsWindows() ? FileAccess.Write : FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         file.Sync();
@@ -34,7 +34,7 @@ public static class DurableFiles
         }
         catch (IOException)
         {
-            // After a failed fsync Linux marks the pages as clean, so the next start's fsync would succeed without writing them.
+            // Write the file's contents again. After a failed fsync Linux marks the pages as clean, so the fsync at the next start would otherwise succeed without writing them.
             WriteAgain(file);
             throw;
         }
@@ -93,7 +93,7 @@ public static class DurableFiles
     {
         var target = disk.FileExists(path) ? disk.ResolveLinks(path) : path;
 
-        // The temporary name has the process id, because several processes may share the user's file.
+        // Include the process id in the temporary file's name, because several processes may be rewriting the same user-supplied file.
         Write(disk, target, $"{target}.{disk.ProcessId}.new", bytes, disk.GetStatus(target)?.Permissions ?? OwnerOnly);
     }
 
@@ -110,7 +110,7 @@ public static class DurableFiles
         }
     }
 
-    /// <summary>The system's own text for an error, without a path. Clients know these texts from Redis.</summary>
+    /// <summary>The operating system's message for an I/O error, without the file path. Redis sends clients the same messages.</summary>
     public static string Reason(Exception error)
     {
         // On Unix, the HResult of an IOException from a system call is errno.
@@ -128,7 +128,7 @@ public static class DurableFiles
         }
         catch (UnauthorizedAccessException)
         {
-            // Ignore a directory that this user may traverse but not read: no process of this user can have completed a change in it.
+            // Skip the fsync of a directory that this OS user may traverse but not read. None of the user's processes can fsync that directory, so none can have completed a durable change in it.
         }
     }
 

@@ -65,15 +65,13 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     /// <summary>How many keys were left out because their collections are empty, which Redis's old versions could write.</summary>
     public long EmptyKeyCount => _values.EmptyCount;
 
-    /// <summary>Whether the sink gets <see cref="IRdbSink.OnKeyAhead"/>, which costs a second pass over the records.</summary>
+    /// <summary>Whether the RDB reader announces upcoming keys through <see cref="IRdbSink.OnKeyAhead"/>, which costs a second pass over the RDB's records.</summary>
     public bool LooksAhead { get; init; } = true;
 
     /// <summary>The format version in the RDB's header; 0 until the header is read.</summary>
     public int Version => _version;
 
-    /// <summary>
-    /// Takes the next bytes and returns how many of them belong to the RDB: all of them, until the end of the file is reached.
-    /// </summary>
+    /// <summary>Parses the next chunk of input and returns how many of its bytes belong to the RDB. That is all of them, unless the RDB ends inside the chunk.</summary>
     /// <exception cref="RdbFormatException">The bytes are damaged, or hold something that cannot be loaded.</exception>
     public int Feed(ReadOnlySpan<byte> bytes)
     {
@@ -93,7 +91,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
                 return total;
             }
 
-            // Take only the bytes that the incomplete record is known to need, so that it never swallows the beginning of the next one.
+            // Buffer only as many bytes as the incomplete RDB record is known to need, so that the buffer never includes the beginning of the next record.
             var wanted = Math.Max(_needed - _carryLength, 1);
             var taken = (int)Math.Min(wanted, bytes.Length);
             Carry(bytes[..taken]);
@@ -219,7 +217,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         return true;
     }
 
-    /// <summary>Reads a record, or the next unit of a large value or of a module's data.</summary>
+    /// <summary>Reads the next RDB record, or continues reading a large value or a module's data.</summary>
     private bool TryRecord(ref RdbCursor cursor)
     {
         if (_values.IsInside)
@@ -247,7 +245,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
             case RdbOpcode.ResizeDatabase:
                 return TryResize(ref cursor);
             case RdbOpcode.SlotInfo:
-                // The sizes of a cluster slot are only hints, and are ignored.
+                // Skip the RDB's slot info record: its key counts for a hash slot are only sizing hints.
                 return cursor.TryNumber(out _) && cursor.TryNumber(out _) && cursor.TryNumber(out _);
             case RdbOpcode.Aux:
                 return TryAux(ref cursor);
@@ -295,7 +293,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         return true;
     }
 
-    /// <summary>Skips a value of FT.SUGADD. Leaves the cursor unchanged for any other type.</summary>
+    /// <summary>Skips an RDB value if it is a suggestion dictionary created by FT.SUGADD. For any other type, returns false and leaves the read position unchanged.</summary>
     private bool TrySkipSuggestions(scoped ReadOnlySpan<byte> key, ref RdbCursor cursor)
     {
         var ahead = cursor;
@@ -401,7 +399,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         return true;
     }
 
-    /// <summary>Reads an expiry, idle time or access frequency, which precede their key. Returns null for any other record.</summary>
+    /// <summary>Reads an RDB record that holds the next key's expiry, idle time or access frequency. Returns null if the record is of another kind.</summary>
     private bool? TryKeyFact(byte kind, ref RdbCursor cursor)
     {
         switch (kind)

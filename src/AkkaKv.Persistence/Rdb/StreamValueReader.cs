@@ -4,10 +4,7 @@ using AkkaKv.Persistence.Rdb.Packed;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>
-/// Reads a stream, a unit at a time: nodes, the state, then groups with their pending entries and consumers, then producers. See <see cref="RdbValueReader"/>
-/// for what a method that returns false means.
-/// </summary>
+/// <summary>Reads a Redis stream value from an RDB incrementally: its listpack nodes, its metadata, its consumer groups with their pending entries and consumers, and then its idempotent producers. As in <see cref="RdbValueReader"/>, a method that returns false must be called again with more bytes.</summary>
 internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 {
     private const int IdSize = 16;
@@ -32,7 +29,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private RdbStreamId? _lastNode;
     private RdbStreamId? _lastEntry;
 
-    /// <summary>The part of the stream that is read next.</summary>
+    /// <summary>The section of a Redis stream value that is read next from the RDB.</summary>
     private enum StreamSection
     {
         Node,

@@ -56,7 +56,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// </summary>
     public bool IsMarked => _markedAt >= 0;
 
-    /// <summary>Whether replies may be sent once their writes are committed.</summary>
+    /// <summary>Whether this master may answer clients. Each reply must still wait until a majority of the quorum has the writes that it depends on.</summary>
     public bool IsServing => _isEstablished && IsMarked && CommittedOffset >= _markedAt;
 
     /// <summary>Whether the sentinels must still record that the shard has a quorum before the first client is answered.</summary>
@@ -67,7 +67,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// </summary>
     public long CommittedOffset { get; private set; } = -1;
 
-    /// <summary>Whether a majority has reached an offset, and replies that depend on it may be sent.</summary>
+    /// <summary>Whether a majority of the quorum has reached the given replication offset, so that this master may send the replies that depend on it.</summary>
     public bool HasCommitted(long offset) => CommittedOffset >= offset && IsServing;
 
     /// <summary>A member that has more data than this master and may have to replace it; null if none is known.</summary>
@@ -85,14 +85,11 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// </summary>
     public bool IsPastForgotten => Epoch > 0 && !_hasPast && NewestEpoch > 0 && !EpochGeneration.IsLossAcceptedBetween(NewestEpoch, Epoch);
 
-    /// <summary>The minimum epoch to request if the master could lead but its epoch may have been used before; otherwise 0.</summary>
+    /// <summary>The lowest epoch that this master must request from the sentinels, if it is ready to lead the quorum except that its current epoch may have been used before; otherwise 0.</summary>
     public long EpochNeeded => !IsMarked && Epoch > 0 && Epoch < EpochMin && IsElected() ? EpochMin : 0;
 
     /// <summary>Whether the previous quorum members are kept, instead of the configured ones, when the shard's quorum is initialised again.</summary>
-    /// <remarks>
-    /// When the sentinels choose the quorum's members, their list is only the target of the next membership change. The sentinels keep counting the current
-    /// members, and reserve nodes only for those.
-    /// </remarks>
+    /// <remarks>When the sentinels choose a quorum's members, their list only says what the membership should become. Until the change is made, the sentinels still count the current members, and reserve nodes only for the current members.</remarks>
     public bool KeepsMembers { get; init; }
 
     /// <summary>The current members of the quorum.</summary>
@@ -147,14 +144,14 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         }
     }
 
-    /// <summary>Sets the declared members after a configuration change.</summary>
+    /// <summary>Sets the configured list of quorum members after a configuration change.</summary>
     public void Declare(IReadOnlyList<string> members) => declared = members;
 
     /// <summary>
     /// Records the master's lease. Returns true for a new epoch: another master may have led in between, so attached replicas must reconnect.
     /// </summary>
     /// <param name="epoch">The lease's epoch.</param>
-    /// <param name="hasPast">Whether a sentinel knows that the shard has acknowledged writes by a quorum.</param>
+    /// <param name="hasPast">Whether any sentinel knows that the shard has already acknowledged writes under its quorum.</param>
     /// <param name="isEstablished">Whether a majority of the sentinels has recorded that the shard uses a quorum.</param>
     public bool Lead(long epoch, bool hasPast, bool isEstablished)
     {
@@ -242,10 +239,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         ? IsMarked
         : Epoch > 0 && handshake.HeardInEpoch == Epoch && (IsMarked || decision.IsContinue);
 
-    /// <summary>
-    /// Like <see cref="Admits"/>, on a replica that forwards its master's stream. It may lag behind its master, so it never gives a member a full
-    /// resynchronisation.
-    /// </summary>
+    /// <summary>The equivalent of <see cref="Admits"/> for a replica that serves replicas of its own. Because it may lag behind its master, it never gives a quorum member a full resynchronisation.</summary>
     public static bool ReplicaAdmits(ReplicaHandshake handshake, SyncDecision decision) => handshake.Member is null || decision.IsContinue;
 
     /// <summary>Registers a replica that starts to receive the replication stream.</summary>
@@ -415,8 +409,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
             return false;
         }
 
-        // If no member has more data, there is nothing to wait for. This also completes a bootstrap that was interrupted after the master first announced its
-        // epoch.
+        // If no quorum member has more data than this master, the master need not wait any longer. This rule also completes a quorum bootstrap that was interrupted after the master first announced its epoch.
         var votes = CountVotes(needsWhole: false);
         return votes == Members.Count || (IsBootstrapping && votes >= Majority && _contact.ElapsedMs - _majoritySince >= BootstrapWaitMs);
     }
@@ -442,10 +435,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return count;
     }
 
-    /// <summary>
-    /// Finds a replica that has caught up, but whose acknowledgements do not count towards a majority until the master readmits it by a record in the
-    /// replication stream.
-    /// </summary>
+    /// <summary>Finds a replica that has caught up but whose confirmations do not count towards a majority yet. They count only after the master has readmitted the replica by appending a record to the replication stream.</summary>
     private QuorumFollower? FindNewcomer()
     {
         foreach (var follower in _followers.Values)

@@ -6,7 +6,7 @@ namespace AkkaKv.Routing.Clients;
 /// <summary>One client's route to one shard. Its requests to that shard are on one connection at a time, which keeps their order.</summary>
 internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
 {
-    /// <summary>After a master has refused a connection, the client's requests get that error for this long.</summary>
+    /// <summary>After a master has refused a client's connection, the router answers that client's requests with the master's error for this long.</summary>
     private const long RefusalMs = 100;
 
     private SharedConnection? _shared;
@@ -17,7 +17,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     private bool _isResubscribing;
     private bool _isAtReplica;
 
-    /// <summary>The run id of the master to which the client's last ready connection was lost; empty if that master reported no run id.</summary>
+    /// <summary>The run id of the master that the client was connected to when it last lost an established connection; empty if that master reported no run id.</summary>
     private string? _lostRunId;
 
     /// <summary>The connection of the client's last write to this shard.</summary>
@@ -53,7 +53,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     /// <summary>Whether the back-off after a failed connection attempt is still running. It does not apply to a new master.</summary>
     private bool IsPausing => Loop.NowMs < _reconnectAtMs && shard.Master == _failedMaster;
 
-    /// <summary>Whether the next request must wait for the replies to requests in flight, either the client's or those that replay its state.</summary>
+    /// <summary>Whether the client's next request to this shard must wait until in-flight requests are answered. Those are the client's own, or the ones with which the router restores the client's connection state at the master.</summary>
     public bool MustDrain(Request request, bool mayShare) => Own is { IsChanging: true } || (InFlight > 0 && Current switch
     {
         { IsUsable: false } => true,
@@ -61,9 +61,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         _ => false,
     });
 
-    /// <summary>
-    /// The connection for the client's next request to this shard, once <see cref="MustDrain"/> is false; null if no connection is ready yet.
-    /// </summary>
+    /// <summary>Chooses the connection for the client's next request to this shard; null if no connection is ready yet. Call it only when <see cref="MustDrain"/> is false.</summary>
     public MasterConnection? FindConnection(bool mayShare, bool writes)
     {
         if (!shard.TakesRequests)
@@ -147,9 +145,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         _writtenOn = connection;
     }
 
-    /// <summary>
-    /// Whether the connection's master has executed all the client's writes to this shard. After the shard's master has changed, the first call returns false.
-    /// </summary>
+    /// <summary>Whether the master at the other end of the connection has executed all of the client's writes to this shard. If some went to a previous master, returns false once and then forgets those writes.</summary>
     public bool ConfirmHasAllWrites(MasterConnection connection)
     {
         var vouches = !_hasWritesElsewhere && (_writtenOn is null || IsSameMaster(_writtenOn, connection));
@@ -165,8 +161,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     {
         _isAtReplica = isReplica;
 
-        // If the master is still the same, the client has missed messages, and only a disconnect can signal that. If the node is now a replica, it closed the
-        // connection as part of its handover.
+        // If the client's lost connection led to a node that is still the master, a listening client has missed messages, and disconnecting the client is the only way to signal that. If that node is now a replica, it closed the connection as part of its handover, so the client stays connected.
         if (wasDismissed)
         {
             client.Dismiss(null);
@@ -179,7 +174,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
 
     public void OnReady(DedicatedConnection connection)
     {
-        // Requests were not held for this subscriber, so it may have missed published messages.
+        // Disconnect a subscriber that has reconnected to a master only after the router stopped holding back requests for it, because it may have missed published messages.
         if (_lostRunId is not null && client.State.IsSubscribed && connection.IsTrusted && !shard.AwaitsSubscribers && !_isAtReplica)
         {
             client.Dismiss(RouterErrorKind.StateLost);

@@ -87,9 +87,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public override bool WantsInput => !_isPaused;
 
-    /// <summary>
-    /// Only a master knows whether a new client must log in. If none answers in time, large requests are read so that they can get their errors.
-    /// </summary>
+    /// <summary>Whether the router is still waiting to learn from a master if a new client must log in. Until then the client's request size is limited. The limit is lifted if no master answers in time, so that large requests can be read and answered with an error.</summary>
     private bool IsLoginPending => !Lanes.WasAdmitted && !Forwarder.HasWaitedTooLong(ConnectedAtMs);
 
     public override void OnConnected(IRouterSocket socket)
@@ -170,7 +168,7 @@ internal sealed class RoutedClient : RouterEndpoint
         Schedule();
     }
 
-    /// <summary>Writes the replies that are next in order, and sends the requests that need not wait.</summary>
+    /// <summary>Makes progress for one client of the router: forwards its requests that need not wait, and writes the replies that are ready, in request order.</summary>
     public void Advance()
     {
         if (IsGone)
@@ -207,7 +205,7 @@ internal sealed class RoutedClient : RouterEndpoint
             Schedule();
         }
 
-        // Keep the client, and so its limits, until the last of a large output is sent.
+        // A finished client with much unsent output is not removed yet, so that its output limits still apply until the output is sent.
         var isAnswered = _takesNoRequests && Queue.Head is null;
         if (IsDismissed ? Lanes.InFlight == 0 || Loop.NowMs >= _dismissedUntilMs : isAnswered && UnsentBytes <= ClientLimits.SharedBytesMax)
         {
@@ -280,9 +278,7 @@ internal sealed class RoutedClient : RouterEndpoint
         Forget();
     }
 
-    /// <summary>
-    /// Queues the pipelined requests at the start of the client's input in groups, each of which is routed as one request. Returns their total length in bytes.
-    /// </summary>
+    /// <summary>Splits the pipelined requests at the start of the client's input into groups, and queues each group to be routed like a single request. Returns the number of input bytes consumed.</summary>
     private int TakeGroups(ReadOnlySpan<byte> input)
     {
         var taken = 0;

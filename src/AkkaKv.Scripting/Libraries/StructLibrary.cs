@@ -7,7 +7,7 @@ using static AkkaKv.Scripting.Native.LuaNative;
 
 namespace AkkaKv.Scripting.Libraries;
 
-/// <summary>The library <c>struct</c>: packs and unpacks C structures by a format of letters.</summary>
+/// <summary>The Lua library <c>struct</c>, which packs and unpacks C structures as described by a format string.</summary>
 internal static unsafe class StructLibrary
 {
     /// <summary>Pushes the table of the <c>struct</c> library's functions onto the Lua stack.</summary>
@@ -253,7 +253,7 @@ internal struct StructFormat(byte[] format, string function)
 
     public bool IsLittleEndian { get; private set; } = BitConverter.IsLittleEndian;
 
-    /// <summary>Moves to the next letter that describes data. Returns false at the end.</summary>
+    /// <summary>Advances to the next letter of the format string that describes a data item. Returns false at the end of the format string.</summary>
     public bool Next()
     {
         while (_position < format.Length && format[_position] != 0)

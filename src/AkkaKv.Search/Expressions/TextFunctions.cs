@@ -61,7 +61,7 @@ internal static class TextFunctions
         int size = arguments[0].Length;
         long start = (int)offset < 0 ? (long)size + (int)offset : (int)offset;
 
-        // In Redis, an offset before the start is the same as one after the end.
+        // As in Redis, <c>substr</c> returns an empty string if the offset lies before the start of the string or after its end.
         int left = start < 0 || start > size ? 0 : size - (int)start;
         return arguments[0].Slice(size - left, Math.Clamp((int)count < 0 ? left + (int)count : (int)count, 0, left));
     }
@@ -147,7 +147,7 @@ internal static class TextFunctions
         return evaluation.Texts.Finish().AsList(count);
     }
 
-    /// <summary>Fails the row if an argument is not a string.</summary>
+    /// <summary>Checks that all arguments of an expression function are strings. If one is not, records an error for the current result row and returns false.</summary>
     public static bool AreTexts(string function, ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
     {
         for (int i = 0; i < arguments.Length; i++)
@@ -162,7 +162,7 @@ internal static class TextFunctions
         return true;
     }
 
-    // At worst the sought text is compared at every position, a vector of bytes at a time.
+    // Charges a substring search to the expression's work budget. It assumes the worst case, in which the substring is compared at every position, 32 bytes at a time.
     private static bool TrySpendOnSearch(long textLength, int soughtLength, RowExpressionContext evaluation) =>
         evaluation.TrySpend(Math.Max(textLength - soughtLength, 0) * (soughtLength / 32));
 

@@ -9,10 +9,10 @@ using AkkaKv.Search.Vectors;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>The index of the keys in database 0 that a definition covers. All its growing data is in one heap, which is freed as a whole.</summary>
+/// <summary>A search index over the keys in database 0 that its definition covers. All of its data that can grow is in one native heap, which is freed as a whole.</summary>
 public sealed class SearchIndex : IDisposable
 {
-    // Each write leaves at most one document id to be freed later, so freeing two per write keeps up without background work.
+    // How many retired document ids each write to the search index frees. A write retires at most one id, so freeing two keeps up without background work.
     private const int RetiredFreedPerWrite = 2;
     private const int RetiredFreedPerStep = 256;
 
@@ -60,10 +60,10 @@ public sealed class SearchIndex : IDisposable
     /// <summary>The index's definition.</summary>
     public IndexDefinition Definition { get; }
 
-    /// <summary>The database that has the keys.</summary>
+    /// <summary>The database that holds the indexed keys, which is always database 0.</summary>
     public Database Database => _store[0];
 
-    /// <summary>The indexed keys.</summary>
+    /// <summary>The table of the documents (keys) in this search index.</summary>
     public DocumentTable Documents { get; }
 
     /// <summary>The index's current counts and sizes.</summary>

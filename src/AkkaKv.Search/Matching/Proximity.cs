@@ -7,20 +7,17 @@ internal sealed class Proximity(MatchContext context)
 {
     private readonly List<int> _positions = [];
 
-    // For each condition, the range of its ascending word positions that is not yet consumed.
+    // For each query condition, the start and end index of its remaining word positions in <c>_positions</c>, where they are sorted in ascending order.
     private readonly List<(int Next, int End)> _runs = [];
 
-    /// <summary>Whether each condition has a word such that at most <paramref name="slop"/> other words lie between them all.</summary>
+    /// <summary>Whether one matched word can be chosen for each query condition so that, in total, at most <paramref name="slop"/> other words lie between the chosen words.</summary>
     public bool IsWithin(List<Condition> conditions, int slop, bool isInOrder, bool isPhrase)
     {
         Gather(conditions);
         return _runs.Count < 2 || (isInOrder ? IsWithinInOrder(slop, advanceMin: isPhrase ? 1 : 0) : IsWithinInAnyOrder(slop));
     }
 
-    /// <summary>
-    /// The divisor that Redis applies to some scores. It is the square root of the sum of squares of the minimum word distances within each pair of conditions:
-    /// the first pair, the second pair, and so on.
-    /// </summary>
+    /// <summary>Computes the distance penalty by which Redis divides some search scores. The query's conditions are paired (first with second, third with fourth, and so on). The penalty is the square root of the sum of the squares of each pair's smallest word distance.</summary>
     public int DistanceOf(List<Condition> conditions)
     {
         Gather(conditions);
@@ -57,7 +54,7 @@ internal sealed class Proximity(MatchContext context)
         }
     }
 
-    /// <summary>As in Redis, one word may serve two neighbouring conditions, except in a phrase.</summary>
+    /// <summary>As in Redis, the same word of a document may match two adjacent query conditions, unless they are part of a phrase.</summary>
     private bool IsWithinInOrder(int slop, int advanceMin)
     {
         for (int first = _runs[0].Next; first < _runs[0].End; first++)

@@ -5,17 +5,17 @@ using AkkaKv.Search.Matching;
 
 namespace AkkaKv.Search.Searching;
 
-/// <summary>Finds one page of a result in one index: it counts all matches, keeps the best, and loads only those of the page.</summary>
+/// <summary>Runs a search on one index and produces one page of results. It counts all matching documents, keeps the best-ranked ones, and loads only those on the requested page.</summary>
 /// <remarks>
 /// A document may change between its match and its load. It is then matched again, and leaves the result if it fails. A few spare candidates fill such gaps.
 /// If they do not suffice, as when workers delete the head of a queue, the search starts over.
 /// </remarks>
 internal sealed class ResultPageSearch
 {
-    /// <summary>Candidates that are kept beyond the end of the page.</summary>
+    /// <summary>The number of extra matches that a search keeps beyond the requested page, to replace documents that change before they are loaded.</summary>
     public const int Spares = 16;
 
-    /// <summary>The maximum number of searches for one result page; after that, a short page is returned.</summary>
+    /// <summary>How many times a search is run to fill one result page when documents change meanwhile. After that, the page is returned with fewer rows than requested.</summary>
     public const int AttemptsMax = 3;
 
     private const int StepMicroseconds = 100;
@@ -61,7 +61,7 @@ internal sealed class ResultPageSearch
                 yield return step;
             }
 
-            // KNN stops at k documents. If it found k and some have dropped out since, others may match that it did not return.
+            // Decide whether more documents may match than were loaded. A KNN query stops at k documents, so if some of those k no longer match, others that it did not return may take their place.
             bool hasMore = Total > offset + Rows.Count || (Total < matches && matches == _plan.Query.Nearest?.Count);
             if (Rows.Count == count || !hasMore)
             {
@@ -105,7 +105,7 @@ internal sealed class ResultPageSearch
         long bytes = 0;
         bool hasChanges = false;
 
-        // A changed row that now sorts later may no longer belong on the page, so one more candidate is loaded to compete with it.
+        // Counts the result rows whose documents changed during the search and now sort later. Such a row may no longer belong on the page, so one extra candidate is loaded for each.
         int fallen = 0;
         while (Rows.Count - fallen < count && candidates.TryPop(out SearchCandidate candidate))
         {
@@ -131,7 +131,7 @@ internal sealed class ResultPageSearch
                 Total--;
             }
 
-            // The cost of rechecking a changed document is unknown, so a recheck ends the step.
+            // Yield after rechecking a changed document, because the cost of a recheck is unknown.
             if (_meter.EndsStep() || isChanged)
             {
                 yield return default;

@@ -8,7 +8,7 @@ namespace AkkaKv.Search.Searching;
 /// <summary>A named value in each FT.SEARCH result row: either a field of the document or a vector distance that the query computes.</summary>
 /// <param name="Name">The column's name in the reply.</param>
 /// <param name="Source">The document field or path that holds the value; null for a distance.</param>
-/// <param name="Distance">The position in <see cref="Match.Distances"/>; -1 for a field.</param>
+/// <param name="Distance">The index of the column's vector distance in <see cref="Match.Distances"/>; -1 if the column is a document field.</param>
 internal sealed record ResultColumn(byte[] Name, FieldSource? Source, int Distance = -1);
 
 /// <summary>A parsed FT.SEARCH with all names resolved.</summary>
@@ -40,19 +40,16 @@ internal sealed record SearchPlan
     /// <summary>Whether the reply includes the documents' fields; false for NOCONTENT and RETURN 0.</summary>
     public required bool WithContent { get; init; }
 
-    /// <summary>The values that a row starts with, in the order of the reply.</summary>
+    /// <summary>The columns with which each FT.SEARCH result row begins, in reply order.</summary>
     public required IReadOnlyList<ResultColumn> Columns { get; init; }
 
-    /// <summary>Whether the whole document follows the columns, as it does without RETURN.</summary>
+    /// <summary>Whether each FT.SEARCH result row includes the whole document after its named columns, as it does when the query has no RETURN.</summary>
     public required bool ReturnsDocument { get; init; }
 
-    /// <summary>Dialect 3: a JSON path gives all its matches.</summary>
+    /// <summary>Whether a JSON path returns all the values that it matches, as in query dialect 3, rather than only the first.</summary>
     public required bool PrintsAllMatches { get; init; }
 
-    /// <summary>
-    /// How many of its best rows a shard must send. Only the merge can tell which of a shard's k nearest are among the global k nearest, so it sends them all
-    /// unless the result is sorted by distance too.
-    /// </summary>
+    /// <summary>The number of top result rows that each shard must send for merging. In a KNN query only the merge can tell which of a shard's k nearest documents are among the global k nearest, so the shard sends all k, unless the result is also sorted by distance.</summary>
     public int RowsOfPart => Count > 0 && Query.Nearest is { } nearest && !IsSortedByNearness ? nearest.Count : Offset + Count;
 
     private bool IsSortedByNearness => SortBy is null ? Scorer == Scorer.None : SortBy.Distance == 0 && !IsDescending;

@@ -68,7 +68,7 @@ internal sealed class InstanceLink
 
     public long CreatedAt { get; }
 
-    /// <summary>The instance's last INFO matched this sentinel's current cluster id, so it accepts this sentinel's commands.</summary>
+    /// <summary>Whether the instance's last INFO showed this sentinel's current cluster id, in which case the instance accepts this sentinel's commands.</summary>
     public bool SharesClusterId => _matchedId == _monitor.Identity.ClusterId;
 
     /// <summary>When the oldest unanswered PING was due or sent; null if the last one got a valid reply.</summary>
@@ -198,13 +198,13 @@ internal sealed class InstanceLink
         }
 
         Drop();
-        // Retry a broken link at once: the result distinguishes a restarting host from a dead process.
+        // Reconnect at once when an established connection breaks, because the outcome of that attempt distinguishes a restarting host from a dead process.
         _failedAttempts = wasUp ? 0 : _failedAttempts + 1;
         var pause = wasUp ? 0 : Math.Min(25L << Math.Min(_failedAttempts, 10), ReconnectPauseMaxMs);
         _connectAt = _monitor.Now + pause;
     }
 
-    /// <summary>The instance's process is proven to have ended, so a new connection would be refused.</summary>
+    /// <summary>Records that the monitored instance's process is known to have exited, and treats that like a refused reconnection.</summary>
     public void ProcessEnded()
     {
         IsRefusedAfterLoss = true;
@@ -280,7 +280,7 @@ internal sealed class InstanceLink
     /// <summary>Records a busy notice: the instance is alive, but too busy to answer PING.</summary>
     public void OnBusyNotice()
     {
-        // A master that is busy most of the time answers few PINGs, so only its busy notices show how overloaded its machine is.
+        // Use the busy notice's delay as a sample for the adaptive down timeout. A master that is busy most of the time answers few PINGs, so only its busy notices show how overloaded its machine is.
         NoteLateness();
         _atWorkAt = _monitor.Now;
     }

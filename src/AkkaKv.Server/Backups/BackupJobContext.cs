@@ -17,7 +17,7 @@ internal sealed record BackupJobContext(ParseResult Arguments, JobEventLoop Loop
 {
     private readonly List<CertificateReloader> _certificates = [];
 
-    /// <summary>Polls the job's files until the process ends.</summary>
+    /// <summary>Polls the job's TLS certificate files for changes until the process ends.</summary>
     private readonly FileWatcher _files = new(Loop.Machine.Disk, Loop.Machine.Workers);
 
     /// <summary>Sets a backup, restore or copy job as the action of a command-line command, and adds the <c>--json</c> option to that command.</summary>

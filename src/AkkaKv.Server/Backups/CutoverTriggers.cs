@@ -55,7 +55,7 @@ internal sealed class CutoverTriggers : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // nohup makes standard input unreadable. SIGUSR1 can still request the cutover.
+            // Ignore an unreadable standard input, as under nohup. The operator can still request the copy's cutover with SIGUSR1.
         }
     }
 

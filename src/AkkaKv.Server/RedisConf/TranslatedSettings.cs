@@ -49,7 +49,7 @@ internal sealed class TranslatedSettings
     public void SetList(string path, IReadOnlyList<string> items, string? from) =>
         Layer.Set(path, new SettingEntry(string.Join(',', items), items), new SettingSource(from));
 
-    /// <summary>Adds one of Redis's defaults.</summary>
+    /// <summary>Sets a setting's default to the value that Redis uses by default.</summary>
     public void SetDefault(string path, string text, IReadOnlyList<string>? items = null) =>
         Defaults.Set(path, new SettingEntry(text, items), new SettingSource("Redis's default"));
 
@@ -86,7 +86,7 @@ internal sealed class TranslatedSettings
         _places.FirstOrDefault(place => problem.StartsWith(place.Key + ": ", StringComparison.Ordinal)).Value;
 }
 
-/// <summary>The directives about the process itself.</summary>
+/// <summary>The redis.conf directives that control how the server process runs: <c>daemonize</c> and <c>pidfile</c>.</summary>
 internal sealed class ProcessDirectives
 {
     /// <summary>daemonize: whether the process runs in the background.</summary>

@@ -9,6 +9,6 @@ public enum NodeStopDecision
     /// <summary>The node may stop and keeps its shard assignment: the shard works without it, or no other shard could take over.</summary>
     Go,
 
-    /// <summary>The node may stop and loses its shard assignment, because its shard has no slots or does not need it.</summary>
+    /// <summary>The node may stop and loses its shard assignment, because its shard has no slots or no longer needs the node.</summary>
     GoAndRelease,
 }

@@ -10,7 +10,7 @@ namespace AkkaKv.Slots;
 /// <param name="now">The current monotonic time in milliseconds.</param>
 public sealed class StopPermissionWait(long askedAt, long timeoutMs, long now)
 {
-    /// <summary>If the sentinels are silent for this long, the other data nodes are asked too.</summary>
+    /// <summary>If the sentinels do not answer a stopping node for this long, the node also asks other data nodes whether they keep running.</summary>
     private const long AskOthersAfterMs = 1_000;
 
     /// <summary>A process that has not answered for this long counts as gone.</summary>

@@ -61,7 +61,7 @@ internal sealed class ToolProcess : IDisposable
         }
         catch (InvalidOperationException)
         {
-            // The process has just exited.
+            // The process has just exited, so its peak memory can no longer be read.
             return 0;
         }
     }

@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Latency;
 
-/// <summary>Latencies of GET at the same fixed rate, of an AkkaKv node and of redis-server, one after the other, with few and with many keys.</summary>
+/// <summary>Compares the GET latency of an AkkaKv node and of redis-server. The servers are measured one after the other at the same fixed request rate, with few keys and with many.</summary>
 internal static class LatencyComparison
 {
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(3);
@@ -56,7 +56,7 @@ internal static class LatencyComparison
         using var load = new OpenLoopLoad(server.Port, options.Connections, keys);
         load.Run(rate, WarmUp);
 
-        // A garbage collection in this process would look like a server stall.
+        // Collect garbage now, because a collection in the benchmark's process during the measurement would look like a server stall.
         GC.Collect();
         connection.Call("CONFIG RESETSTAT");
         var before = GcStatistics.Of(connection);

@@ -35,7 +35,7 @@ internal sealed class ClusterWriter(int firstPort) : IDisposable
         _thread.Start();
     }
 
-    /// <summary>Stops, and returns the maximum and the 99.9th percentile of the latency, in milliseconds.</summary>
+    /// <summary>Stops the writing client, and returns the maximum and the 99.9th percentile of its SET latencies, in milliseconds.</summary>
     public (double Longest, double P999) Stop()
     {
         _isEnding = true;

@@ -1,6 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Draws commands on bits.</summary>
+/// <summary>Generates random bitmap commands, such as SETBIT, BITOP and BITFIELD.</summary>
 internal static class BitmapGenerators
 {
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All =

@@ -78,11 +78,11 @@ public sealed partial class ClockIdDifferentialTests
     [GeneratedRegex(@"\bk\d\b")]
     private static partial Regex Key();
 
-    /// <summary>A bare timestamp, as in a propagated XCLAIM.</summary>
+    /// <summary>Matches a millisecond timestamp that is not part of a stream id, such as the one in a propagated XCLAIM.</summary>
     [GeneratedRegex(@"\b\d{13}\b(?!-)")]
     private static partial Regex Moment();
 
-    /// <summary>Numbers one server's ids separately for each key, because two keys may get the same id in one millisecond.</summary>
+    /// <summary>Replaces one server's stream entry ids with sequence numbers. It counts separately for each key, because two streams may get the same id in the same millisecond.</summary>
     private sealed class IdNumbering
     {
         private readonly Dictionary<(string Key, string Id), int> _numbers = [];

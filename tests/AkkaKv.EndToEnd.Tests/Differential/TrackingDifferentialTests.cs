@@ -5,10 +5,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>
-/// Client-side caching of three connections (two speak RESP3, one RESP2) at random, against a real redis-server: what every connection receives after every
-/// command must be the same.
-/// </summary>
+/// <summary>Runs random client-side caching commands on three connections (two RESP3, one RESP2) against both AkkaKv and a real redis-server. After each command, every connection must have received the same from both.</summary>
 public sealed class TrackingDifferentialTests
 {
     private const int CommandsPerSeed = 1500;
@@ -70,7 +67,7 @@ public sealed class TrackingDifferentialTests
         };
     }
 
-    /// <summary>The ids of connections differ; where a connection is named, its number stands in braces.</summary>
+    /// <summary>Formats a reply for comparison. Client ids differ between the two servers, so each is replaced by the test connection's index in braces.</summary>
     private static string Show(RespValue value, string line, long[] ids)
     {
         string text = value.ToString();

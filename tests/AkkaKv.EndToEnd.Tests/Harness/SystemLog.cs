@@ -92,7 +92,7 @@ public sealed class SystemLog : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // The test has ended.
+            // The socket was closed because the test has ended.
         }
     }
 }
@@ -101,7 +101,7 @@ public sealed class SystemLog : IDisposable
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class SystemLogFactAttribute : FactAttribute
 {
-    /// <summary>Skips where a program cannot have a /dev of its own.</summary>
+    /// <summary>Skips the test if the current user cannot give a child process a private /dev directory.</summary>
     public SystemLogFactAttribute()
     {
         if (!SystemLog.IsPossible)

@@ -8,7 +8,7 @@ namespace AkkaKv.EndToEnd.Tests.Operations;
 [Collection(SharedCluster.Collection)]
 public sealed class TopologyPortTests(SharedCluster shared) : IDisposable
 {
-    /// <summary>Distance from a process's port to its port for operators, in a local topology.</summary>
+    /// <summary>The offset from a process's client port to its HTTP port, in a cluster that runs on one machine.</summary>
     private const int HttpOffset = 40;
 
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(20) };
@@ -101,7 +101,7 @@ public sealed class TopologyPortTests(SharedCluster shared) : IDisposable
     [LinuxFact]
     public async Task A_router_that_gets_SIGTERM_delivers_its_replies_to_a_slow_client_that_goes_on_sending()
     {
-        // The replies to this many reads exceed a client's receive buffer, but fit the router's send buffer.
+        // The number of GET requests, chosen so that their replies overflow the client's receive buffer but fit in the router's send buffer.
         const int Reads = 50;
         string value = new('x', 20_000);
         using var directory = new TestDirectory();

@@ -80,7 +80,7 @@ public sealed class RouterOfShardsTests(SharedShards shared)
     [Fact]
     public async Task The_failover_of_one_shard_does_not_hold_up_the_others()
     {
-        // Slot 866 is of the first shard, 12182 of the last.
+        // The key "hello" hashes to slot 866 in the first shard, and "foo" to slot 12182 in the last.
         using RespConnection client = await RespConnection.OpenAsync(shared.Cluster.RouterPort);
         await client.CallAsync("SET", "hello", "1");
         await client.CallAsync("SET", "foo", "1");

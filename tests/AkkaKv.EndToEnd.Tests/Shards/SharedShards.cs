@@ -25,7 +25,7 @@ public sealed class SharedShards : IAsyncLifetime, ISharedServer
 
     /// <inheritdoc/>
     public async Task InitializeAsync() =>
-        // All failovers here are planned; a busy machine must not cause others.
+        // Use a long down-after timeout, so that a busy machine does not cause unplanned failovers in these tests.
         _cluster = await LocalCluster.StartShardsAsync(Count, replicas: 1, "--set", "akkakv.sentinel.master-defaults.down-after=10s");
 
     /// <inheritdoc/>
@@ -35,7 +35,7 @@ public sealed class SharedShards : IAsyncLifetime, ISharedServer
         return Task.CompletedTask;
     }
 
-    /// <summary>Gives the role of one shard's master to its replica, and waits until all sentinels and nodes know.</summary>
+    /// <summary>Performs a planned failover of one shard, and waits until the old master replicates from the new one.</summary>
     public async Task FailOverAsync(int shard)
     {
         string name = $"shard{shard + 1}";

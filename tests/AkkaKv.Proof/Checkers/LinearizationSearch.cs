@@ -2,7 +2,7 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Checkers;
 
-/// <summary>What a search for a sequential order found.</summary>
+/// <summary>The outcome of a search for a linearization of concurrent operations.</summary>
 public enum LinearizationSearchOutcome
 {
     /// <summary>A sequential order exists that explains every reply.</summary>
@@ -146,7 +146,7 @@ public sealed class LinearizationSearch
 
     private static long End(Operation operation) => operation.Outcome == OperationOutcome.Acknowledged ? operation.CompletedUs : Never;
 
-    /// <summary>A node of the search: the operations that may come next, and the operation that led to it.</summary>
+    /// <summary>One level of the depth-first search for a linearization: the operation that was just placed, and the operations that may be placed next.</summary>
     private sealed class SearchFrame(List<int> candidates, RegisterState state, int chosen)
     {
         public List<int> Candidates { get; } = candidates;

@@ -26,7 +26,7 @@ internal sealed class SingleWriterChecker
 
     public static void Watch(ClusterSimulation world)
     {
-        // INFO does not say to which shard the sentinels have assigned a node.
+        // Skip this check if the sentinels assign the nodes to shards, because INFO does not show a node's shard.
         if (world.Options.Layout == Layout.FoundShards)
         {
             return;
@@ -54,7 +54,7 @@ internal sealed class SingleWriterChecker
         }
     }
 
-    /// <summary>The node held its lease at some moment between the query and now. A paused node counts, too: it may resume at any moment.</summary>
+    /// <summary>Checks that no other node of the shard certainly held the write lease from when this node's INFO was requested until now, because this node held it at some moment in that period. A paused node counts too, because it may resume at any moment.</summary>
     private void CheckLease(Host host, NodeInfo info)
     {
         var nowMs = _world.Queue.NowMs;
@@ -87,7 +87,7 @@ internal sealed class SingleWriterChecker
         _returnedAtMs[host] = _world.Queue.NowMs;
     }
 
-    /// <summary>Without a quorum the sentinels assume that a master is dead if it refuses connections.</summary>
+    /// <summary>Notes a live node whose port refused a connection. In a cluster without a write quorum, the sentinels assume that such a master is dead.</summary>
     private void OnRefused(string address, int port)
     {
         if (!_world.Options.HasQuorum && port == Topology.DataPort

@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>Tracks each slot move at its source, starting at its first log line. Faults use it for their timing, and checkers for their verdicts.</summary>
+/// <summary>Tracks each slot move by polling its source node, once that node has logged the move's start. Fault injectors use the tracked state to time their faults, and checkers use it to verify the moves.</summary>
 internal sealed class SlotMoveMonitor
 {
     private const long PeriodMinMs = 25;
@@ -32,10 +32,10 @@ internal sealed class SlotMoveMonitor
     /// <summary>Raised when a source node reports the status of a slot move.</summary>
     public event Action<WatchedMove>? Reported;
 
-    /// <summary>Raised when a move is reported in a new state.</summary>
+    /// <summary>Raised when a source node reports that a slot move has entered a new state.</summary>
     public event Action<WatchedMove>? Entered;
 
-    /// <summary>The moves that are neither over nor forgotten by their source.</summary>
+    /// <summary>The slot moves that have not finished, and that their source node still reports.</summary>
     public IReadOnlyList<WatchedMove> Active => _active;
 
     /// <summary>A field of one element of the reply to GETSLOTMIGRATIONS.</summary>
@@ -93,7 +93,7 @@ internal sealed class SlotMoveMonitor
         var byId = reports.Reverse().Select(report => (Id: Field(report, "name").Text, Report: report)).ToList();
         _active.RemoveAll(move => move.Source == source && !byId.Exists(listed => listed.Id == move.Id));
 
-        // A fault triggered by one move's status may kill the source, which then forgets its other moves.
+        // Stop if the source node's process changes: a fault triggered by one slot move's status may kill the source, which then no longer knows its other moves.
         var process = source.Process;
         foreach (var (id, report) in byId.TakeWhile(_ => source.Process == process))
         {

@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Failures;
 
 namespace AkkaKv.Simulation.Operators;
 
-/// <summary>An operator replaces masters, has files written, and changes the members of a quorum.</summary>
+/// <summary>Simulated operator actions: failovers, SENTINEL RESET, BGSAVE, BGREWRITEAOF, and replacing a quorum member.</summary>
 internal static class NodeActions
 {
     public static readonly Fault[] All =
@@ -44,9 +44,7 @@ internal static class NodeActions
         return true;
     }
 
-    /// <summary>
-    /// Replaces a quorum member by the manual's steps: start the new node with the new list, tell the master, and write the list into the other members' files.
-    /// </summary>
+    /// <summary>Replaces a quorum member as the manual describes: start the new node with the new member list, give that list to the master, and write it into the other members' configuration files.</summary>
     private static bool ReplaceMember(FaultContext scene, Host host)
     {
         var world = scene.World;

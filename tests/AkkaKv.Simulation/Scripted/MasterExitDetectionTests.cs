@@ -2,7 +2,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A master with a quorum is killed while most of its lease of four seconds is left.</summary>
+/// <summary>Tests how long failover takes when the master of a quorum shard is killed with most of its four-second lease left.</summary>
 public sealed class MasterExitDetectionTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Theory]

@@ -113,7 +113,7 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
 
     private protected void AwaitOrder(ClusterSimulation? cluster = null) => Assert.Null(new ConvergenceChecker(cluster ?? World).Await(PatienceMs));
 
-    /// <summary>Waits until all nodes know the cluster id. A handover fails between a node that has learned it and one that has not.</summary>
+    /// <summary>Waits until all data nodes know the cluster id. A planned failover would fail if only one of its two nodes knew the id.</summary>
     private protected void AwaitClusterId(ClusterSimulation? cluster = null) =>
         Await("the cluster id at all data nodes", () => (cluster ?? World).DataHosts.All(node => ClusterIds.IsId(Info(node, "replication", "cluster_id"))));
 
@@ -154,7 +154,7 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
 
     private protected static string PathOf(Host host, string name) => $"/data/{host.Name}/{name}";
 
-    /// <summary>A file's bytes, one character each; empty if there is none.</summary>
+    /// <summary>Reads a file on a simulated host as Latin-1 text; empty if the file does not exist.</summary>
     private protected static string ReadFile(Host host, string path) =>
         Encoding.Latin1.GetString(host.Disk.Snapshot().Files.FirstOrDefault(file => file.Path == path)?.Bytes ?? []);
 
@@ -164,7 +164,7 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
         file.Write(Encoding.Latin1.GetBytes(text), offset: 0);
     }
 
-    /// <summary>The data files of which a node has kept a copy before overwriting them.</summary>
+    /// <summary>The paths of the safety copies that a node made of its data files before overwriting them.</summary>
     private protected static string[] KeptFiles(Host host) =>
         [.. host.Disk.Files.Select(file => file.Path).Where(path => path.StartsWith(PathOf(host, "kept/"), StringComparison.Ordinal))];
 

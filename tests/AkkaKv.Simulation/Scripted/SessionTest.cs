@@ -36,7 +36,7 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
 
     private readonly ITestOutputHelper _output = output;
 
-    /// <summary>Plays sessions one after the other, during the disturbances that <c>begin</c> starts.</summary>
+    /// <summary>Runs client sessions one after the other against the router and a single node, and compares the replies. Meanwhile the cluster suffers the disturbances that <c>begin</c> starts.</summary>
     private protected void Compare(ClusterOptions cluster, ClusterDisturbance disturbance, Action<ClusterDisturbances> begin, IEnumerable<int> seeds,
         Func<int, SessionOptions, List<SessionStep>> draw)
     {
@@ -66,7 +66,7 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
                 continue;
             }
 
-            // A difference that depends on the timing of a disturbance does not recur, so its session is not shortened.
+            // Shrink the failing session only if a replay fails again. A difference in replies that depends on the timing of a fault does not recur, so its trace is reported instead.
             var trace = string.Join(
                 '\n', World.Trace.Lines.Skip(linesBefore).TakeWhile(line => !line.EndsWith(SessionEnd, StringComparison.Ordinal)).TakeLast(TraceLinesShown));
             bool FailsAgain(List<SessionStep> steps) =>
@@ -83,7 +83,7 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
     private (SessionDifference? Difference, List<SessionStep> Played, int Requests) Play(
         ClusterSimulation single, SessionOptions options, List<SessionStep> steps)
     {
-        // Expiry times are compared, so both simulations need about the same time of day.
+        // Advance the single node's clock to the cluster's, because the test compares expiry times between the two simulations.
         single.Run(Math.Max(0, World.Queue.NowMs - single.Queue.NowMs));
         var run = new SessionRun(
             new SimulatedServer(single, single.DataHosts.Single(), Topology.DataPort), new SimulatedServer(World, Router, Topology.RouterPort), options);
@@ -95,7 +95,7 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
 
         World.Trace.Note("test", SessionEnd);
 
-        // Requests of a session that was cut short may still be on their way, and would show in the next.
+        // If a session ended early, its requests may still be in flight. Let them finish, so that they do not affect the next session.
         if (difference is not null)
         {
             World.Run(options.Disturbance == ClusterDisturbance.Crashes ? 3_000 : 150);

@@ -8,7 +8,7 @@ namespace AkkaKv.Simulation.Scripted;
 /// <summary>Clients of two different routers see each other as if they were connected to one server.</summary>
 public sealed class SeveralRoutersTests(ITestOutputHelper output) : ScriptedTest(output)
 {
-    /// <summary>With two shards, each shard owns one of these keys.</summary>
+    /// <summary>Two keys that hash to different shards in a cluster of two shards.</summary>
     private static readonly string[] Keys = ["hello", "foo"];
 
     private Host OtherRouter => World.Hosts.Last(host => host.HasRouter);

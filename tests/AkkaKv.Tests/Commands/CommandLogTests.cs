@@ -5,7 +5,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>What SLOWLOG, COMMANDLOG and the statistics record of a command.</summary>
+/// <summary>Tests what SLOWLOG, COMMANDLOG and the command statistics record about a command.</summary>
 public sealed class CommandLogTests
 {
     [Theory]

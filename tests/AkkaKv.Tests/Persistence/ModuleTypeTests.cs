@@ -8,7 +8,7 @@ namespace AkkaKv.Tests.Persistence;
 /// <summary>A type that Redis has as a module is saved and loaded in the form that modules have in RDB files.</summary>
 public sealed class ModuleTypeTests : IDisposable
 {
-    // The name "ReJSON-RL" with version 3, as a number of 64 bits.
+    // The 64-bit module type id, in hexadecimal, that encodes the name "ReJSON-RL" and version 3.
     private const string Id = "8145E25238DF912C03";
 
     // The sample module value's fields in hexadecimal: the number 300, the float 1.5, the double -2, the string "abc".

@@ -107,7 +107,7 @@ internal static class RandomStore
         var set = database.CreateSortedSet(Bytes(key));
         for (var member = 0; member < size; member++)
         {
-            // No negative zero: compact sorted sets have none, as in Redis.
+            // Never generate a score of negative zero, because compact sorted sets do not preserve it, here or in Redis.
             set.Set(Text(random), random.Next(8) switch
             {
                 0 => double.PositiveInfinity,

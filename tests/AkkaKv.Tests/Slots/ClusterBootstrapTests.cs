@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
 
-/// <summary>Nodes that are joined by hand, as by redis-cli, reach the same view in whatever order they talk to each other.</summary>
+/// <summary>Tests that nodes joined manually, as redis-cli joins them, agree on the cluster's layout in whatever order they talk to each other.</summary>
 public sealed class ClusterBootstrapTests
 {
     private const long Start = 1_000_000;

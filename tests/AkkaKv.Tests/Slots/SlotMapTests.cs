@@ -25,7 +25,7 @@ public sealed class SlotMapTests
         (string Owner, long Since, bool IsHandedOver)[] expected = [.. Enumerable.Range(0, KeySlot.Count).Select(slot => (slot < 8192 ? "a" : "b", 1L, false))];
         for (int change = 0; change < 100; change++)
         {
-            // Few distinct boundaries, so that ranges meet and overlap.
+            // Pick the slot ranges from only a few boundaries, so that they often touch and overlap.
             SlotRange[] slots = [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => random.Next(32) * 512)
                 .Select(first => new SlotRange(first, Math.Min(first + (random.Next(4) * 512) + random.Next(510, 513), KeySlot.Count - 1)))];
             string to = names[random.Next(names.Length)];

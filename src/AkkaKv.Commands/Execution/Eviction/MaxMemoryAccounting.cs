@@ -19,8 +19,6 @@ internal static class MaxMemoryAccounting
     public static long Remembered(CommandEngine engine) =>
         engine.Tracking.Bytes + engine.Scripts.Cache.Bytes + engine.Scripts.Functions.Bytes + engine.Indexes.ManagedBytes;
 
-    /// <summary>
-    /// The backlog's part of the replication buffer. Anything beyond the backlog size is held for a replica, or for one that has just left, and does not count.
-    /// </summary>
+    /// <summary>The bytes of the replication buffer that count as backlog, at most the configured backlog size. Any excess is kept for a connected or just disconnected replica, and does not count towards <c>maxmemory</c>.</summary>
     public static long BacklogOf(ReplicationFacts replication) => replication.BacklogActive ? Math.Min(replication.BufferBytes, replication.BacklogSize) : 0;
 }

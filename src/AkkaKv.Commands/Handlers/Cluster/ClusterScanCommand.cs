@@ -15,7 +15,7 @@ internal static class ClusterScanCommand
 {
     private const long DefaultCount = 10;
 
-    // Limits the buckets that one call visits in a sparse table.
+    // How many hash table buckets one CLUSTERSCAN call may visit for each key requested by COUNT. This bounds the work in a sparse table.
     private const long StepsPerKeyWanted = 10;
 
     /// <summary>
@@ -149,7 +149,7 @@ internal static class ClusterScanCommand
         private int _firstSlot;
         private long _seen;
 
-        /// <summary>Scans more keys. Returns the table's next cursor, or 0 at the end of the pass.</summary>
+        /// <summary>Scans more keys for CLUSTERSCAN. Returns the next hash table cursor, or 0 when the scan of the table is complete.</summary>
         public ulong Continue(Database database, ClusterCursor cursor)
         {
             if (OnlySlot is { } slot && database.CountOfGroup(slot) == 0)

@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Hashes;
 /// <summary>HRANDFIELD key [count [WITHVALUES]]: with a negative count the same field may come more than once.</summary>
 internal static class RandomFieldCommand
 {
-    // When at least 1/n of the hash is wanted, one pass over it is cheaper than drawing until enough distinct fields are found.
+    // If HRANDFIELD asks for more than the hash's size divided by this number, one pass over the hash is cheaper than picking random fields until enough distinct ones are found.
     private const int WalkFromPart = 3;
 
     public static void Execute(CommandContext context)
@@ -39,7 +39,7 @@ internal static class RandomFieldCommand
         HashView hash = context.ReadHash(entry);
         if (hash.Count == 0)
         {
-            // This happens on a replica when all of the hash's fields have expired and the master has not removed them yet.
+            // A hash can be empty on a replica, when all its fields have expired and the master has not removed them yet.
             context.Reply.Array(0);
         }
         else if (count < 0)
@@ -82,7 +82,7 @@ internal static class RandomFieldCommand
         }
     }
 
-    /// <summary>Selection sampling: each field is taken with probability (still wanted) / (still remaining).</summary>
+    /// <summary>Picks random hash fields in one pass by selection sampling: each field is chosen with probability (fields still wanted) / (fields not yet visited).</summary>
     private static void WriteByWalk(CommandContext context, HashView hash, long wanted, bool withValues)
     {
         long left = hash.Count;

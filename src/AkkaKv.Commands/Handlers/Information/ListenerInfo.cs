@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Information;
 /// <summary>INFO's fields on ports and certificates.</summary>
 internal static class ListenerInfo
 {
-    /// <summary>As in Redis, each kind of listener has a fixed number, and the addresses are shown as configured.</summary>
+    /// <summary>Writes INFO's listener fields. As in Redis, TCP is always listener0, the Unix socket listener1 and TLS listener2, and the addresses are shown as configured.</summary>
     public static void WriteListeners(ServerSettings settings, InfoText text)
     {
         string addresses = string.Concat(settings.Get(Setting.Bind).Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(address => $",bind={address}"));
@@ -27,7 +27,7 @@ internal static class ListenerInfo
         }
     }
 
-    /// <summary>Valkey's certificate section. A node without certificates omits it, and so has the same sections as Redis.</summary>
+    /// <summary>Writes INFO's TLS section, which describes the certificates as Valkey does. A node without certificates omits it, so that its INFO has the same sections as Redis's.</summary>
     public static void WriteCertificates(CommandContext context, InfoText text)
     {
         TlsFacts facts = context.Engine.Server.Certificates;

@@ -26,7 +26,7 @@ public static class ScanCursor
         return !number.IsEmpty && !(DecimalNumber.TryParse(text, out long signed) && signed < 0) && TryParse(number, out cursor);
     }
 
-    /// <summary>Reads the whole <paramref name="text"/>; false is Redis's "invalid cursor".</summary>
+    /// <summary>Parses all of <paramref name="text"/> as a SCAN cursor. Returns false where Redis would reply "invalid cursor".</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out ulong cursor)
     {
         cursor = 0;

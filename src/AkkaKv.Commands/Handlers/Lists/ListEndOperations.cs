@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.Lists;
 
 namespace AkkaKv.Commands.Handlers.Lists;
 
-/// <summary>Pushes and pops at either end, with replies and events. Shared by the plain, multi-key and blocking list commands.</summary>
+/// <summary>Pushes and pops elements at either end of a list, including the replies and keyspace events. Shared by the plain, multi-key and blocking list commands.</summary>
 internal static class ListEndOperations
 {
     /// <summary>Pushes an element at the given end of a list.</summary>
@@ -97,7 +97,7 @@ internal static class ListEndOperations
         context.PropagateInstead(end.PopCommand(), key);
     }
 
-    /// <summary>Signals a pop and publishes its event. Deletes the list if it is now empty.</summary>
+    /// <summary>Finishes a pop from a list: publishes the keyspace event, marks the key as modified, and deletes the list if it is now empty.</summary>
     public static void CompletePop(CommandContext context, ReadOnlySpan<byte> key, long left, ListEnd end, long count)
     {
         context.NotifyKeyspaceEvent(KeyspaceEvents.List, end.PopEvent(), key);

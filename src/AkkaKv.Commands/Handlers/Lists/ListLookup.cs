@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Lists;
 /// <summary>Lookup and argument helpers for the list commands.</summary>
 internal static class ListLookup
 {
-    /// <summary>Opens an entry's list for editing. Creates a missing list, to which the caller must add an element.</summary>
+    /// <summary>Opens a key's list for editing. If the key does not exist, creates an empty list, to which the caller must add an element.</summary>
     public static ListEditor OpenList(this CommandContext context, ReadOnlySpan<byte> key, Entry entry)
     {
         if (entry.Exists)

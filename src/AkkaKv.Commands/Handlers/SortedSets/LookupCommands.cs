@@ -106,7 +106,7 @@ internal static class LookupCommands
         }
     }
 
-    /// <summary>Redis 7.0 has no option here, so it reports any further argument as one too many.</summary>
+    /// <summary>Rejects an invalid option of ZRANK or ZREVRANK. In Redis 7.0 these commands take no option, so there any extra argument is reported as a wrong number of arguments.</summary>
     private static void RefuseOption(CommandContext context)
     {
         if (context.Args.Count == 4 && context.Settings.RepliesAsRedis8)

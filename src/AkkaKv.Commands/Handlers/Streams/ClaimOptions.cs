@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// <summary>The options after XCLAIM's ids.</summary>
 internal struct ClaimOptions
 {
-    /// <summary>The argument index after the last id.</summary>
+    /// <summary>The index of XCLAIM's first option argument, which follows the last stream entry id.</summary>
     public int FirstOption;
 
     /// <summary>The delivery time to record for the claimed stream entries, in Unix milliseconds.</summary>
@@ -23,7 +23,7 @@ internal struct ClaimOptions
     /// <summary>LASTID: the group's last delivered id is raised to at least this.</summary>
     public StreamId LastId;
 
-    /// <summary>Parses the ids and options; on failure the error is written. Options start at the first argument that is not an id.</summary>
+    /// <summary>Parses XCLAIM's entry ids and options, and replies with an error if they are invalid. The options start at the first argument that is not an id.</summary>
     public static bool TryRead(CommandContext context, out ClaimOptions options)
     {
         options = default;

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>A group's entries-read and lag. Redis has corrected the rules since 7.0, so they follow <c>redis-version</c>.</summary>
+/// <summary>Computes a stream consumer group's entries-read counter and lag. Redis has corrected its rules for them since 7.0, so the <c>redis-version</c> setting selects which rules apply.</summary>
 internal static class ConsumerGroupLagCalculator
 {
     /// <summary>Computes a consumer group's entries-read counter after the next stream entry is delivered to the group.</summary>
@@ -16,7 +16,7 @@ internal static class ConsumerGroupLagCalculator
             : view.AddedUpTo(next);
     }
 
-    /// <summary>How many entries a group has not read yet; false if that is not known.</summary>
+    /// <summary>Gets a consumer group's lag, the number of stream entries that it has not read yet. Returns false if the lag is unknown.</summary>
     public static bool TryGetLag(this CommandContext context, in StreamView view, StreamGroup group, out long lag)
     {
         if (!context.Settings.RepliesAsRedis8)

@@ -87,7 +87,7 @@ internal static class TopKReadCommands
     public static bool TryFind(CommandContext context, bool forWrite, out Entry entry) =>
         context.TryFindSketch(1, DataType.TopK, forWrite, "TopK: key does not exist"u8, out entry);
 
-    /// <summary>Redis accepts any prefix of the keyword.</summary>
+    /// <summary>Whether an argument is a prefix of the keyword, ignoring case. Redis accepts such abbreviations in TOPK commands.</summary>
     private static bool Abbreviates(ReadOnlySpan<byte> text, ReadOnlySpan<byte> word) =>
         text.Length <= word.Length && Ascii.EqualsIgnoreCase(text, word[..text.Length]);
 }

@@ -12,7 +12,7 @@ namespace AkkaKv.Commands.Search.Shards;
 /// </summary>
 internal static class ShardedIndexDefinitionCommands
 {
-    /// <summary>A handler that answers a router with the shard's slots, whether the change was in effect already, and the usual reply.</summary>
+    /// <summary>Wraps the handler of a command that changes a search index definition. A router gets a three-part reply from it: the shard's slots, whether the change had already been made, and the command's usual reply.</summary>
     /// <param name="change">The handler that changes the index definition, or throws a <see cref="SearchException"/>.</param>
     /// <param name="isInEffect">
     /// Whether <paramref name="change"/> would fail only because the same change was already made. Null if repeating the change succeeds anyway.
@@ -44,27 +44,27 @@ internal static class ShardedIndexDefinitionCommands
         };
     }
 
-    /// <summary>Whether FT.CREATE is already in effect.</summary>
+    /// <summary>Whether an identical search index already exists, so that FT.CREATE has nothing left to do.</summary>
     public static bool HasIndex(CommandContext context) =>
         context.Engine.Indexes.Find(context.Name(1)) is { } entry && IndexCatalog.AreEqual(entry.Definition, DefinitionParser.Parse(context.Args));
 
-    /// <summary>Whether FT.ALTER is already in effect.</summary>
+    /// <summary>Whether the search index already has all the fields that FT.ALTER would add.</summary>
     public static bool HasFields(CommandContext context) => context.Engine.Indexes.Find(context.Name(1))?.Definition is { } index
         && DefinitionParser.Alter(index with { Fields = [] }, context.Args).Fields
             .All(added => index.FindField(added.Name) is { } present
                 && IndexCatalog.AreEqual(index with { Fields = [present] }, index with { Fields = [added] }));
 
-    /// <summary>Whether FT.DROPINDEX is already in effect.</summary>
+    /// <summary>Whether the named search index does not exist, so that FT.DROPINDEX has nothing left to do.</summary>
     public static bool LacksIndex(CommandContext context) => context.Engine.Indexes.Find(context.Name(1)) is null;
 
-    /// <summary>Whether FT.ALIASADD is already in effect.</summary>
+    /// <summary>Whether the alias already points to the named search index, so that FT.ALIASADD has nothing left to do.</summary>
     public static bool HasAlias(CommandContext context) =>
         !LacksAlias(context) && context.Engine.Indexes.Find(context.Name(1))!.Definition.Name == context.Name(2);
 
-    /// <summary>Whether FT.ALIASDEL is already in effect.</summary>
+    /// <summary>Whether the named search index alias does not exist, so that FT.ALIASDEL has nothing left to do.</summary>
     public static bool LacksAlias(CommandContext context) => !context.Engine.Indexes.HasAlias(context.Name(1));
 
-    /// <summary>Whether a session carries a replication stream, a file, a slot move, or a restore, which visits every shard itself.</summary>
+    /// <summary>Whether a session is internal: it replays a replication stream or a file, imports a slot move, or belongs to a restore. A restore sends index definitions to every shard itself.</summary>
     private static bool IsInternal(ClientSession session) =>
         session is { Kind: SessionKind.Master } or { Import: not null } or { IsBackupTool: true } or { IsImportSource: true };
 
@@ -76,7 +76,7 @@ internal static class ShardedIndexDefinitionCommands
         }
         catch (SearchException)
         {
-            // The handler reports what is wrong with the arguments.
+            // Ignore invalid arguments here; the command's regular handler reports them to the client.
             return false;
         }
     }

@@ -13,7 +13,7 @@ public struct BloomLayer
     private const double Ln2 = 0.693147180559945;
     private const double Ln2Squared = 0.480453013918201;
 
-    // The number of hashes that the smallest positive error rate needs.
+    // The maximum number of hash functions in a Bloom filter layer. It is the number that the smallest representable error rate needs.
     private const int HashesMax = 1075;
 
     // The limit on a Bloom layer's capacity: more items than any layer holds, but small enough that no sum over the layers overflows.
@@ -31,7 +31,7 @@ public struct BloomLayer
     /// <summary>The layer's false positive rate when it is full.</summary>
     public double ErrorRate;
 
-    /// <summary>Bits per item needed for the error rate.</summary>
+    /// <summary>The number of bits per item that the Bloom filter layer needs to reach its false positive rate.</summary>
     public double BitsPerItem;
 
     /// <summary>The number of bits that each item sets in the Bloom layer.</summary>

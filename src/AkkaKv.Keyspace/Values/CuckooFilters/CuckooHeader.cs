@@ -32,10 +32,10 @@ public struct CuckooHeader
     /// <summary>How many fingerprints an insertion may displace before it gives up.</summary>
     public ushort IterationsMax;
 
-    /// <summary>The factor between the sizes of two layers, a power of two; 0 if the filter does not grow.</summary>
+    /// <summary>How many times larger each new layer of the cuckoo filter is than the previous one, a power of two; 0 if the filter does not grow.</summary>
     public ushort Expansion;
 
-    /// <summary>The header of an empty filter, rounded as Redis does.</summary>
+    /// <summary>Creates the header of an empty cuckoo filter. As in Redis, the bucket count and the expansion factor are rounded up to powers of two.</summary>
     public static CuckooHeader For(long capacity, int bucketSize, int iterationsMax, int expansion) => new()
     {
         Buckets = BitOperations.RoundUpToPowerOf2((ulong)(capacity / bucketSize)),

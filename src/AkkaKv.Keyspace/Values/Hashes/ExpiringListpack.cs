@@ -7,7 +7,7 @@ namespace AkkaKv.Keyspace.Values.Hashes;
 /// A compact hash with expiring fields, as in Redis 7.4: a listpack of (field, value, expiry) triples, ordered by expiry. Fields without an expiry have 0 and
 /// come last, in insertion order, so expired fields are always a prefix. Fields are identified by their offset.
 /// </summary>
-/// <param name="location">The value's location. The caller has already called BeginChange.</param>
+/// <param name="location">Where the hash is stored. The caller must already have called <c>BeginChange</c> on this location.</param>
 internal readonly ref struct ExpiringListpack(ValueLocation location)
 {
     /// <summary>The listpack entries per hash field: name, value and expiry.</summary>
@@ -15,7 +15,7 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
 
     private const long Never = 0;
 
-    // Size of the listpack entry for expiry 0: one byte, and one for its length.
+    // The size of the listpack entry that encodes "no expiry" as 0: one byte for the value and one for the entry's length.
     private const int NeverSize = 2;
 
     private ListpackValueEditor Packed => new(location);
@@ -23,7 +23,7 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
     /// <summary>Finds a hash field's offset in the listpack; -1 if the field is missing.</summary>
     public static int Find(ReadOnlySpan<byte> pack, Element field) => Listpack.Find(pack, field, Listpack.First(pack), EntriesPerField - 1);
 
-    /// <summary>When the field at an offset expires, or <see cref="Database.NoExpiry"/>.</summary>
+    /// <summary>The expiry time of the hash field at a listpack offset, or <see cref="Database.NoExpiry"/>.</summary>
     public static long ExpiryOf(ReadOnlySpan<byte> pack, int at)
     {
         var expireAtMs = Listpack.Get(pack, ExpiryAt(pack, at)).Integer;
@@ -60,7 +60,7 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
         return true;
     }
 
-    /// <summary>The offset of the first unexpired field, or the end; <paramref name="expired"/> is the number of fields before it.</summary>
+    /// <summary>The listpack offset of the first hash field that has not expired, or of the listpack's end if all have. <paramref name="expired"/> receives the number of expired fields.</summary>
     public static int FirstUnexpired(ReadOnlySpan<byte> pack, long nowMs, out int expired)
     {
         expired = 0;
@@ -83,7 +83,7 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
     /// <summary>Converts an ordinary compact hash to the layout that supports field expiry.</summary>
     public static void Begin(ValueLocation location) => Rewrite(location, ValueLayout.ExpiringPacked, 2);
 
-    /// <summary>Converts the value back to an ordinary compact hash.</summary>
+    /// <summary>Converts a compact hash from the layout with field expiries back to the ordinary layout.</summary>
     public static void End(ValueLocation location) => Rewrite(location, ValueLayout.Packed, EntriesPerField);
 
     /// <summary>Sets a hash field's value. Returns whether the field is new.</summary>
@@ -155,7 +155,7 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
         return end;
     }
 
-    /// <summary>Exchanges the first <paramref name="middle"/> bytes with those after them.</summary>
+    /// <summary>Rotates the bytes in place, so that the first <paramref name="middle"/> bytes move to the end.</summary>
     private static void Rotate(Span<byte> bytes, int middle)
     {
         bytes[..middle].Reverse();

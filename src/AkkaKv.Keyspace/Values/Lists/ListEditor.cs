@@ -19,7 +19,7 @@ public readonly unsafe ref struct ListEditor
         _location = location;
     }
 
-    /// <summary>The list as it is now, valid until the next change.</summary>
+    /// <summary>A read-only view of the list, valid until the list next changes.</summary>
     public ListView View => new(_location.Block);
 
     private bool IsPacked => !_location.Block.IsStructured;
@@ -207,7 +207,7 @@ public readonly unsafe ref struct ListEditor
         }
     }
 
-    /// <summary>Whether the list stays a listpack after adding an entry of this size. If not, the list is converted to a chain of nodes.</summary>
+    /// <summary>Whether the list can remain a single listpack after an entry of the given size is added. If it has to grow beyond that, this method converts it to a linked list of listpack nodes.</summary>
     private bool KeepsPacked(int size, bool isAtFront)
     {
         if (!IsPacked)

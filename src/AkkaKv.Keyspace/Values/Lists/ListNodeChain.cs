@@ -16,7 +16,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
     // The initial capacity of a new first or last list node is the list's size divided by this number, so that a list that stays small wastes little memory.
     private const int NewNodeShare = 4;
 
-    // A single-node list shrinks when its usage falls below its capacity divided by this.
+    // A list with a single node is reallocated smaller when its used bytes fall below the node's capacity divided by this number.
     private const int ShrinkShare = 8;
 
     /// <summary>Appends an element to the list.</summary>
@@ -56,7 +56,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Adds entries that are already encoded, at most <see cref="ListNodeLimit.Length"/> bytes of them, as a node of their own.</summary>
+    /// <summary>Appends a new node to the list and fills it with already encoded listpack entries, which may take at most <see cref="ListNodeLimit.Length"/> bytes.</summary>
     /// <param name="entries">The encoded listpack entries to append.</param>
     /// <param name="count">The number of listpack entries; not 0.</param>
     /// <param name="roomBefore">Bytes to leave free in the new node before the entries.</param>
@@ -118,7 +118,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Inserts an element at an offset in a node: before an entry or at the node's end.</summary>
+    /// <summary>Inserts an element at a byte offset in a list node. The offset must be the start of an entry or the end of the node.</summary>
     public void Insert(ListNode node, int at, Element element)
     {
         var before = heap.UsedBytes;
@@ -127,7 +127,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Replaces the entry at an offset in a node.</summary>
+    /// <summary>Replaces the list element at the given byte offset in a list node.</summary>
     public void Replace(ListNode node, int at, Element element)
     {
         if (ListpackEntry.Size(element) == node.SizeAt(at))
@@ -188,16 +188,14 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
 
     private bool Admits(ListNode node, int size) => node.Count < limit.Count && node.Length + size <= limit.Length;
 
-    /// <summary>
-    /// Makes room at one side of a list node that is below its limit: by moving its entries if half of it is free, or by giving it a larger block.
-    /// </summary>
+    /// <summary>Makes room at one end of a list node that is below its size limit. If half of the node is free, its entries are shifted; otherwise it is moved to a larger memory block.</summary>
     private bool TryMakeRoom(ref ListNode node, int size, bool behind)
     {
         var room = node.Capacity - ListNode.HeadSize;
         var free = room - node.Length;
         if (free >= size && free >= room / 2)
         {
-            // The node's other side keeps some room too, so that alternating pushes at both ends do not move all entries each time.
+            // Leave some free space at the opposite end of the list node too, so that alternating pushes at both ends do not shift all entries each time.
             var other = Math.Min(free - size, free / 4);
             BeforeChange(node);
             node.SetRoomBefore(behind ? other : free - other);
@@ -219,7 +217,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
         return true;
     }
 
-    /// <summary>Moves a list node to a larger block, with the free room at one side as far as possible.</summary>
+    /// <summary>Moves a list node to a larger memory block. The added space goes to the end of the node where the new element will be inserted.</summary>
     private ListNode Enlarge(ListNode node, int length, bool behind, int size)
     {
         var larger = ListNode.Create(heap, length);
@@ -239,7 +237,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
         return ListNode.Create(heap, (int)Math.Max(length, size));
     }
 
-    /// <summary>Inserts an element at an offset, and updates the node and offset to where it was stored.</summary>
+    /// <summary>Inserts an element at a byte offset in a list node, and updates the node and offset arguments to where the element was actually stored.</summary>
     private void InsertAt(ref ListNode node, ref int at, Element element)
     {
         var size = ListpackEntry.Size(element);
@@ -248,7 +246,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
             return;
         }
 
-        // The node is full, so the element goes at a node boundary. The node is split first if the offset is inside it.
+        // The list node is full, so the new element is inserted before or after it. If the insertion point is in the middle of the node, the node is split there first.
         if (at == node.Start)
         {
             var previous = node.Previous;
@@ -391,7 +389,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
         }
     }
 
-    /// <summary>Replaces a node with one that has the same entries, and frees the old one.</summary>
+    /// <summary>Replaces a list node with another node that has the same entries, and frees the old node.</summary>
     private void Replace(ListNode node, ListNode successor)
     {
         BeforeChange(node);

@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// <summary>Keeps the nodes of a <see cref="OrderStatisticTree"/> neither full nor nearly empty by splitting, merging and rebalancing siblings.</summary>
 internal static unsafe class TreeBalance
 {
-    /// <summary>Makes room in a full child of a branch that is not full itself, for an insertion at <paramref name="bound"/>.</summary>
+    /// <summary>Makes room in a full B+ tree node for an insertion at <paramref name="bound"/>, by splitting the node or moving entries to a sibling. The node's parent must not be full.</summary>
     public static void MakeRoom<TBound>(TreeNode* parent, int index, TBound bound, NativeHeap heap)
         where TBound : struct, ITreeBound, allows ref struct
     {
@@ -14,7 +14,7 @@ internal static unsafe class TreeBalance
         Debug.Assert(!parent->IsFull && child->IsFull);
         if (index == parent->Count - 1 && bound.Follows(child->At(child->Count - 1)))
         {
-            // An append to the tree is probably one of many, so the split leaves the old node full.
+            // An insertion at the very end of the B+ tree is probably one of many appends, so split off only the last entry and leave the old node nearly full.
             Split(parent, index, child->Count - 1, heap);
         }
         else if (index == 0 && !bound.Follows(child->At(0)))
@@ -35,10 +35,10 @@ internal static unsafe class TreeBalance
         }
     }
 
-    /// <summary>Whether a node is underfull and must be refilled before a removal.</summary>
+    /// <summary>Whether a B+ tree node is at most a quarter full, and so must be refilled before an entry is removed from it.</summary>
     public static bool IsUnderfull(TreeNode* node) => node->Count <= node->Capacity / 4;
 
-    /// <summary>Refills an underfull child from a sibling, or merges the two.</summary>
+    /// <summary>Refills an underfull B+ tree node with entries from a sibling, or merges it with that sibling.</summary>
     public static void Refill(TreeNode* parent, int index, NativeHeap heap)
     {
         if (parent->Count == 1)
@@ -50,7 +50,7 @@ internal static unsafe class TreeBalance
         var first = parent->ChildAt(left)->Child;
         var second = parent->ChildAt(left + 1)->Child;
 
-        // Joined nodes keep a quarter free, so that they are not split again soon.
+        // Merge two B+ tree nodes only if the result is at least a quarter empty, so that it is not split again soon.
         if (first->Count + second->Count > first->Capacity * 3 / 4)
         {
             Rebalance(parent, left);
@@ -67,7 +67,7 @@ internal static unsafe class TreeBalance
         second->Free(heap);
     }
 
-    /// <summary>Lowers the tree by removing root branches that have a single child.</summary>
+    /// <summary>Reduces the B+ tree's height by removing the root as long as it is an inner node with a single child.</summary>
     public static void LowerTop(TreeRoot* root, NativeHeap heap)
     {
         while (!root->Top->IsLeaf && root->Top->Count == 1)
@@ -78,7 +78,7 @@ internal static unsafe class TreeBalance
         }
     }
 
-    // Whether a sibling node has at least an eighth free. A fuller one would soon be full again.
+    // Whether a B+ tree node has at least an eighth of its capacity free, and so can take entries from a sibling. A fuller node would soon be full again.
     private static bool IsRoomy(TreeNode* node) => node->Count <= node->Capacity - (node->Capacity / 8);
 
     /// <summary>Splits a B+ tree node by moving its entries from index <paramref name="at"/> onwards to a new right sibling.</summary>

@@ -32,7 +32,7 @@ internal static class RdbValueType
     /// <summary>Redis 8.6: a stream with the producer ids of idempotent XADD.</summary>
     public const byte StreamListpacks4 = 26;
 
-    /// <summary>Redis 8.8: a stream with nacked entries.</summary>
+    /// <summary>The RDB type that Redis 8.8 uses for a stream with negatively acknowledged (nacked) entries.</summary>
     public const byte StreamListpacks5 = 27;
 
     /// <summary>
@@ -49,6 +49,6 @@ internal static class RdbValueType
         "hash, listpack with field expiry", "stream, listpacks 4", "stream, listpacks 5", "array",
     ];
 
-    /// <summary>A name for messages, for example "list, quicklist 2".</summary>
+    /// <summary>The name of an RDB value type for use in messages, for example "list, quicklist 2".</summary>
     public static string NameOf(byte type) => type < Names.Length ? Names[type] : "unknown";
 }

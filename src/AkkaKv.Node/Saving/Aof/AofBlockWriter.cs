@@ -3,19 +3,17 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// Appends blocks of the stream to a file, each after its <see cref="AofChecksum"/> line, completely or not at all. Used by one thread at a time.
-/// </summary>
+/// <summary>Appends blocks of propagated commands to the append-only file, each preceded by its <see cref="AofChecksum"/> line. A block is written completely or not at all. Used by one thread at a time.</summary>
 /// <param name="scout">A cursor on the stream that only this class uses, for reading ahead.</param>
 internal sealed class AofBlockWriter(ReplicationCursor scout)
 {
-    /// <summary>The largest block that is written with one system call, together with its checksum line.</summary>
+    /// <summary>The size limit in bytes up to which a block of the append-only file and its checksum line are written with a single system call.</summary>
     private const int GatheredMax = 64 * 1024;
 
     private readonly byte[] _gathered = new byte[AofChecksum.LineLengthMax + GatheredMax];
     private long? _validLength;
 
-    /// <summary>Writes the next bytes of the stream, which end between two commands, and advances <paramref name="next"/> over them.</summary>
+    /// <summary>Appends the next bytes of the replication stream to the append-only file, and advances the cursor <paramref name="next"/> past them. The bytes must end at a command boundary.</summary>
     /// <exception cref="IOException">The disk is full or broken. The stream cursor has not moved.</exception>
     public void Write(IAofFile file, ReplicationCursor next, long length)
     {
@@ -34,7 +32,7 @@ internal sealed class AofBlockWriter(ReplicationCursor scout)
         next.GoTo(scout);
     }
 
-    /// <summary>Truncates the append-only file: now, or before the next write if the disk fails.</summary>
+    /// <summary>Truncates the append-only file to the given length. If the truncation fails, it is retried before the next write.</summary>
     public void TakeBack(IAofFile file, long length)
     {
         _validLength = length;

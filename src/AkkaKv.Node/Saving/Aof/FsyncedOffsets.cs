@@ -1,9 +1,6 @@
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>
-/// Translates the progress of the append-only file into a replication offset, using pairs of both offsets recorded after keyspace messages. Not every pair is
-/// recorded, so the result may lag by at most the commands executed during one disk operation.
-/// </summary>
+/// <summary>Maps the fsynced offset of the append-only file to a replication offset, using pairs of the two offsets recorded after the keyspace handles a message. Not every pair is kept, so the result may lag, at most by the commands executed during one disk operation.</summary>
 internal sealed class FsyncedOffsets
 {
     private const int PairsMax = 64;
@@ -15,9 +12,9 @@ internal sealed class FsyncedOffsets
     public long Reached { get; private set; }
 
     /// <summary>Records the append-only file's offset and the replication offset after each keyspace message.</summary>
-    /// <param name="file">The end offset of the append-only file's stream.</param>
+    /// <param name="file">The append-only file's offset after the last command appended to it.</param>
     /// <param name="replication">The replication offset after the current keyspace message.</param>
-    /// <param name="fsynced">The offset up to which the file's stream is persisted.</param>
+    /// <param name="fsynced">The offset up to which the append-only file has been fsynced.</param>
     public void Note(long file, long replication, long fsynced)
     {
         while (_pairs.TryPeek(out var first) && first.File <= fsynced)

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb.Indexes;
 
-/// <summary>Turns one field of a schema, as Redis's search module saves it, into its words in FT.CREATE.</summary>
+/// <summary>Reads one field of an index schema in the RDB format of Redis's search module, and converts it to the equivalent FT.CREATE arguments.</summary>
 internal static class RedisFieldReader
 {
     // The versions of the search module's encoding that introduced each field attribute.
@@ -78,7 +78,7 @@ internal static class RedisFieldReader
         switch (kind)
         {
             case SavedFieldKind.Text:
-                // Skip the field's index among the text fields.
+                // Skip the number that gives this field's position among the schema's TEXT fields.
                 Skip(fields, 1);
                 words.Add("TEXT").Add("WEIGHT").Add(fields.TakeDouble());
                 break;
@@ -114,7 +114,7 @@ internal static class RedisFieldReader
         {
             algorithm = (SavedVectorAlgorithm)fields.TakeNumber();
 
-            // Skip the threshold at which the buffer is emptied.
+            // Skip the tiered vector index's threshold setting.
             Skip(fields, 1);
         }
 
@@ -142,7 +142,7 @@ internal static class RedisFieldReader
                 words.Add("HNSW");
                 break;
             case SavedVectorAlgorithm.Vamana:
-                // Skip the compression, the graph's sizes and the epsilon.
+                // Skip the SVS-VAMANA index's parameters: its compression, its graph sizes and its epsilon.
                 Skip(fields, 5);
                 fields.TakeDouble();
                 words.Add("SVS-VAMANA");

@@ -61,7 +61,7 @@ internal sealed class RegisterWorkload(string key, string name) : IWorkload
     }
 }
 
-/// <summary>Makes keys, deletes them, and looks later whether they stay deleted.</summary>
+/// <summary>A workload that creates keys, deletes them, and later checks that they stay deleted.</summary>
 internal sealed class DeleteWorkload(string prefix) : IWorkload
 {
     private const int AliveMax = 20;

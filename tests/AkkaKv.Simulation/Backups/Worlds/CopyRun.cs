@@ -67,10 +67,7 @@ internal sealed class CopyRun(ClusterSimulation source, BackupPlan plan, DataLos
         }
     }
 
-    /// <summary>
-    /// Whether the copy's failure is acceptable. It may demand --replace if either cluster has lost its data, or if a cutover was interrupted while it took the
-    /// target out of import mode.
-    /// </summary>
+    /// <summary>Whether a failure of the copy job is acceptable in this simulation. The job may ask for --replace if either cluster may have lost data, or if a cutover was interrupted while taking the target out of import mode.</summary>
     protected override bool IsExpected(BackupException failure, long startedAtMs)
     {
         return failure.IsTransient
@@ -113,9 +110,7 @@ internal sealed class CopyRun(ClusterSimulation source, BackupPlan plan, DataLos
         }
     }
 
-    /// <summary>
-    /// Promotes the target cluster, whether or not the copy still runs. Without --force the target must have all data that the copy has reported.
-    /// </summary>
+    /// <summary>Promotes the copy's target cluster, whether or not the copy job is still running. Since --force is not used, the target must then have all data that the job has reported as copied.</summary>
     private void Promote()
     {
         var (startedAtMs, reportedMs) = (Source.Queue.NowMs, _progress.CompleteUntilMs!.Value);

@@ -65,7 +65,7 @@ internal sealed class EngineRestoreTarget : IReplayTarget
     {
         Cleared.Add(slots);
 
-        // A real target flushes the database when all slots are cleared.
+        // Clearing all slots also drops the search indexes, because a real restore target does it with a flush.
         if (slots.IsAll && database is null or 0)
         {
             Node.Engine.Definitions.ReplaceIndexes(IndexDefinitionSet.Empty);

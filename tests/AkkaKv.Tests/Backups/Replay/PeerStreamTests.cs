@@ -11,7 +11,7 @@ namespace AkkaKv.Tests.Backups.Replay;
 
 public sealed class PeerStreamTests : ReplayTest
 {
-    /// <summary>Commands that are propagated in another form than the client sent. Each server refuses some of them.</summary>
+    /// <summary>Commands that a master replicates in a different form than the client sent. Each of the tested servers rejects some of them.</summary>
     private static readonly string[] OddForms =
     [
         "XADD x IDMP p i * f v", "XADD x IDMP p i * f v", "XADD x MAXLEN ~ 5 LIMIT 9 * f v", "XGROUP CREATE x g 0", "XREADGROUP GROUP g c STREAMS x >",

@@ -25,7 +25,7 @@ internal sealed class TestClient : ISessionHost
 
     public ClientSession Session { get; }
 
-    /// <summary>The result of the last request: the action that the host must take.</summary>
+    /// <summary>The engine's result for the last request, which tells the server what to do next with the connection.</summary>
     public ExecutionResult LastResult { get; private set; }
 
     /// <summary>How often the host was notified of pending output.</summary>

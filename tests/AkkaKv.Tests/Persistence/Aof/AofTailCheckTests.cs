@@ -3,7 +3,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
-/// <summary>Distinguishes a file end left by a killed process from one overwritten with zeros.</summary>
+/// <summary>Tests the check that distinguishes an append-only file cut short by a killed process from one whose end was overwritten with zeros.</summary>
 public sealed class AofTailCheckTests : IDisposable
 {
     private readonly string _path = Path.GetTempFileName();

@@ -126,11 +126,11 @@ public class FirstStartTests
         var master = Master(epoch: 1, isWhole: true, lease: AfterLoss);
         master.Attach(1, Hear(master, "b:1", epoch: 1, offset: 50, isWhole: true));
 
-        // A full resynchronisation does not count as silence.
+        // A replica that confirms nothing during its full resynchronisation does not count as silent.
         Pass(master, 20_000);
         Assert.False(master.IsCutOff);
 
-        // A pause of the master itself does not count as silence either.
+        // Time in which the master's own process was paused does not count as silence of its replicas.
         master.Acknowledge(1, 100);
         Pass(master, 100);
         master.Tick(_now += 20_000);

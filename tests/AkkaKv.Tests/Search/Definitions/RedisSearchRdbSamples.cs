@@ -18,7 +18,7 @@ internal static class RedisSearchRdbSamples
 
     public static byte[] SavedAs(int version, params object[][] indexes) => ModuleData("ft_index0", version, indexes.Length, indexes);
 
-    /// <summary>An index of all hashes, without aliases.</summary>
+    /// <summary>The RDB fields of a search index that covers all hash keys and has no aliases.</summary>
     public static object[] Plain(string name, int version, params object[][] schema) => [name, UsualFlags, schema.Length, schema, Rule(version), 0, 0];
 
     public static object[] Rule(int version, int language = 0) => ["HASH", 1, "", 0, 0, 0, 0, 1.0, language, version >= 24 ? new object[] { 0 } : []];

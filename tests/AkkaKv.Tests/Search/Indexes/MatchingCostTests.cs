@@ -25,7 +25,7 @@ public sealed class MatchingCostTests(MatchingCostTests.ManyDocuments many) : IC
     [InlineData("@n:[10 (20] @v:[VECTOR_RANGE 1000 $v]", 10)]
     public void Only_the_most_selective_condition_is_read(string query, int matches)
     {
-        // Count the visited documents through the hash slot filter, which a query calls for each document that it examines.
+        // Count the documents that the query examines, by counting its calls of the hash slot filter: it makes one call per document.
         int visits = 0;
         var scope = new QueryScope { NowMs = 0, Reply = Store.Scope.Reply, Slots = _ => ++visits > 0 };
 

@@ -13,10 +13,10 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
     /// <summary>The longest string that a filter converts to a number. As in Redis, a longer string converts to 0.</summary>
     private const int NumberLengthMax = 255;
 
-    // The most operands in a filter: about half its tokens, since an operator stands between any two.
+    // The maximum number of operands in a vector set's FILTER expression. It is about half the maximum number of tokens, because there is an operator between any two operands.
     private const int OperandsMax = (FilterProgram.TokensMax / 2) + 1;
 
-    // The base budget of a filtered search in steps. A step is an operation, a comparison or a few searched bytes, and takes a few nanoseconds.
+    // The work budget of a filtered vector search, in steps, before an allowance for each element is added. A step is one operation, one comparison or the scan of a few bytes, and takes a few nanoseconds.
     private const long StepsBase = 1 << 26;
     private const int StepsPerElement = 1024;
     private const int BytesPerStep = 16;
@@ -32,7 +32,7 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
     /// </summary>
     public bool IsExhausted => _stepsLeft < 0;
 
-    /// <summary>Begins a search in a set of the given size, with a budget of at most <paramref name="stepsMax"/> steps.</summary>
+    /// <summary>Resets the filter's work budget for a new search in a vector set of the given size. The budget is capped at <paramref name="stepsMax"/> steps.</summary>
     public void Begin(long elements, long stepsMax = long.MaxValue) => _stepsLeft = Math.Min(StepsBase + (elements * StepsPerElement), stepsMax);
 
     /// <summary>
@@ -69,7 +69,7 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
         return _stack[0].IsTrue;
     }
 
-    /// <summary>Gives back the buffer if large attributes have made it grow.</summary>
+    /// <summary>Frees the buffer for unescaped strings if large attributes have made it grow.</summary>
     public void Trim() => _unescaped = _unescaped.Length > KeptLength ? [] : _unescaped;
 
     private static FilterValue Calculate(FilterSymbol operation, double left, double right) => operation switch
@@ -185,7 +185,7 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
         return false;
     }
 
-    /// <summary>A value that is neither a number nor a numeric string counts as 0.</summary>
+    /// <summary>Converts a filter operand to a number. An operand that is neither a number nor a numeric string counts as 0.</summary>
     private double NumberOf(in FilterValue value, ReadOnlySpan<byte> json) =>
         value is { IsText: true, Length: <= NumberLengthMax } && DoubleReader.TryParseLimit(TextOf(value, json), out double number) ? number : value.Number;
 
