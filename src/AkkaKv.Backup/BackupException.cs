@@ -3,7 +3,7 @@ namespace AkkaKv.Backup;
 /// <summary>Why a backup, restore or copy has failed. The numbers are the program's exit codes.</summary>
 internal enum BackupFailureKind
 {
-    /// <summary>A server has refused a command, or the data cannot be represented.</summary>
+    /// <summary>Any other backup failure: a server refused a command, or some data cannot be converted to the required format.</summary>
     Other = 1,
 
     /// <summary>The command-line arguments are invalid.</summary>
@@ -18,7 +18,7 @@ internal enum BackupFailureKind
     /// <summary>A file is damaged or missing.</summary>
     Damaged = 5,
 
-    /// <summary>The target has keys, or the archive or target belongs to another run.</summary>
+    /// <summary>The target server already contains keys, or the archive or target server belongs to another backup, restore or copy job.</summary>
     InUse = 6,
 
     /// <summary>Source and target have different data at the cutover.</summary>

@@ -20,6 +20,6 @@ internal sealed class AkkaKvHostedService(AkkaKvServer server) : IHostedLifecycl
     /// <inheritdoc/>
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>If the host's shutdown timeout expires, the node goes on stopping in the background.</summary>
+    /// <summary>If the .NET host's shutdown timeout expires, this method stops waiting, and the node finishes shutting down in the background.</summary>
     public Task StoppedAsync(CancellationToken cancellationToken) => server.DisposeAsync().AsTask().WaitAsync(cancellationToken);
 }

@@ -18,7 +18,7 @@ public sealed class Store : IDisposable
     private readonly MemoryReserve _reserve;
     private KeyHasher _hasher;
 
-    /// <summary>Makes a store of empty databases. The order of its keys depends on the seed alone.</summary>
+    /// <summary>Creates a store of empty databases. The hash seed is the only source of randomness in the iteration order of its keys.</summary>
     /// <param name="databaseCount">The number of databases, at least 1; Redis has 16.</param>
     /// <param name="hashSeed">Seeds the hash function. A client that knows it can choose keys that collide.</param>
     /// <param name="freesElsewhere">Disposes freed memory on another thread; if null, memory is returned at once.</param>

@@ -16,10 +16,10 @@ public interface IActorWorkScheduler
     void CancelTimer(string name);
 }
 
-/// <summary>Timers for state machines that name their next deadline.</summary>
+/// <summary>Timer helpers for state machines that report the time at which they must next be run.</summary>
 public static class ActorWorkSchedulerExtensions
 {
-    /// <summary>Runs the work at a deadline in milliseconds, but in a millisecond at the earliest. <see cref="long.MaxValue"/> cancels the timer.</summary>
+    /// <summary>Schedules the work for a deadline given in milliseconds, with a delay of at least one millisecond. A deadline of <see cref="long.MaxValue"/> cancels the timer.</summary>
     public static void SetDeadline(this IActorWorkScheduler turns, string name, long deadlineMs, long nowMs, Action work)
     {
         if (deadlineMs == long.MaxValue)

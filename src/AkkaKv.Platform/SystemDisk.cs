@@ -38,7 +38,7 @@ public sealed class SystemDisk : IDisk
     public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None,
         UnixFileMode? permissions = null)
     {
-        // File.OpenHandle cannot set the permissions of a new file.
+        // Use a FileStream instead of File.OpenHandle, which cannot set the permissions of a new file.
         var settings = new FileStreamOptions { Mode = mode, Access = access, Share = share, Options = options, BufferSize = 0 };
         if (!OperatingSystem.IsWindows())
         {

@@ -101,7 +101,7 @@ internal static class OutputSegmentPool
             }
         }
 
-        // Return the segment's array: as garbage it would stay resident until the next full collection, which may never come.
+        // Return the segment's array to the pool of large arrays. Left to the garbage collector, it would stay in memory until the next full collection, which may never happen.
         LargeArrayPool.Return(segment.Bytes);
     }
 }

@@ -1,6 +1,6 @@
 namespace AkkaKv.Protocol;
 
-/// <summary>How a call of a parser ended.</summary>
+/// <summary>The outcome of one call to a protocol parser.</summary>
 public enum ParseStatus
 {
     /// <summary>All input was consumed, and no partial request remains.</summary>
@@ -9,6 +9,6 @@ public enum ParseStatus
     /// <summary>The bytes end inside a request: keep those from the consumed position on and call again with more.</summary>
     NeedMore,
 
-    /// <summary>The bytes break the protocol. The connection gets the message and is closed; the parser must be reset before reuse.</summary>
+    /// <summary>The input violates the protocol. The client is sent the error message and disconnected; the parser must be reset before it is reused.</summary>
     Error,
 }

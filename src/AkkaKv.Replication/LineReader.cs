@@ -13,7 +13,7 @@ internal sealed class LineReader
     public void Clear() => _length = 0;
 
     /// <summary>Consumes bytes up to and including the next line feed. <paramref name="line"/> is null until a complete line has arrived.</summary>
-    /// <returns>How many bytes were taken, or -1 if the line is too long.</returns>
+    /// <returns>The number of bytes consumed, or -1 if the line is too long.</returns>
     public int Take(ReadOnlySpan<byte> bytes, out string? line)
     {
         line = null;

@@ -64,7 +64,7 @@ public sealed record SentinelSettings
     /// <summary>Whether clients get host names instead of resolved addresses.</summary>
     public required bool AnnounceHostnames { get; init; }
 
-    /// <summary>Clients may not change the paths of scripts.</summary>
+    /// <summary>Whether clients are forbidden to change the paths of the sentinel's notification and reconfiguration scripts.</summary>
     public required bool DenyScriptsReconfig { get; init; }
 
     /// <summary>
@@ -182,7 +182,7 @@ public sealed record WatchedMasterSettings
     /// <summary>Whether an instance counts as down before <see cref="DownAfter"/> has passed, if its connection breaks and it refuses a new one.</summary>
     public required bool TrustHardEvidence { get; init; }
 
-    /// <summary>How long beyond <see cref="DownAfter"/> a restarted master may load; zero: as long as it needs.</summary>
+    /// <summary>How much longer than <see cref="DownAfter"/> a restarted master may take to load its data before it counts as down; zero for no limit.</summary>
     public required TimeSpan MasterRebootDownAfterPeriod { get; init; }
 
     /// <summary>How long a node may report that it is busy with one operation before it counts as down.</summary>
@@ -251,7 +251,7 @@ public sealed record WatchedMasterSettings
         var renamed = reader.List(path, orElse);
         foreach (var item in renamed)
         {
-            // The error does not quote the item, because the new name may be a secret.
+            // Do not quote the invalid COMMAND=NAME pair in the error, because a renamed command's new name may be a secret.
             if (item.IndexOf('=') is <= 0 || item.EndsWith('='))
             {
                 reader.Report(path, "expected a list of COMMAND=NAME");

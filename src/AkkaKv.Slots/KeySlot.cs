@@ -11,7 +11,7 @@ public static class KeySlot
 
     private const int Slices = 4;
 
-    /// <summary>The CRC of each byte, then of each byte with one, two and three zeros behind it.</summary>
+    /// <summary>The CRC16 lookup tables for slicing-by-4: the CRC of each byte value followed by none, one, two and three zero bytes.</summary>
     private static readonly ushort[] Table = BuildTable();
 
     /// <summary>Computes the hash slot of a key.</summary>
@@ -35,7 +35,7 @@ public static class KeySlot
     {
         var crc = 0;
 
-        // Slicing-by-4: these table look-ups are independent of each other.
+        // Compute the CRC four bytes at a time (slicing-by-4); the four table lookups do not depend on each other.
         for (; bytes.Length >= Slices; bytes = bytes[Slices..])
         {
             crc = Table[768 + (byte)((crc >> 8) ^ bytes[0])] ^ Table[512 + (byte)(crc ^ bytes[1])] ^ Table[256 + bytes[2]] ^ Table[bytes[3]];

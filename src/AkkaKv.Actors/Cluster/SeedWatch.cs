@@ -25,7 +25,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     /// </summary>
     private const int AnswersBeforeError = 20;
 
-    /// <summary>The number of membership query rounds without an answer after which a node's earlier answers are forgotten.</summary>
+    /// <summary>After this many rounds of membership queries without an answer from a node, that node's earlier answers are forgotten.</summary>
     private const int SilentRoundsMax = 3;
 
     /// <summary>For how many membership query rounds a sentinel is still queried after it has left the cluster. A seed node is always queried.</summary>
@@ -57,7 +57,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     {
         (_formerMembers, _memory) = (formerMembers, memory);
 
-        // Akka's seed node list has the configured seeds first, then former members.
+        // Take only the configured seed nodes. They come first in Akka's seed node list, followed by former cluster members.
         _seeds = [.. _cluster.Settings.SeedNodes.Take(settings.Cluster.Seeds.Count)];
         Receive<MembershipQueryTick>(_ => OnAsk());
         Receive<MembershipRequest>(OnMembershipAsked);
@@ -100,7 +100,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
             _refusals.Remove(address);
         }
 
-        // Members are queried round-robin, which keeps an idle cluster cheap.
+        // Query only one of the current cluster members per round, in rotation, to keep the traffic of an idle cluster low.
         var known = _seeds.Union(_sentinelsSeenAt.Keys).Where(address => !address.Equals(_cluster.SelfAddress)).ToList();
         foreach (var address in known.Where((address, index) => index == _round % known.Count || !IsMember(address)).Union(_answers.Keys).Union(_refusals.Keys)
             .Union(_strangers))
@@ -154,7 +154,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
             return;
         }
 
-        // Query the sender back: this node may be the one that must rejoin, and may know no other node of that cluster.
+        // If the sender is not a member of this cluster, query it in return: this node may be the one that must rejoin, and the sender may be the only node that it knows in the other cluster.
         var isMember = IsMember(asker, asked.Uid);
         if (!isMember || asked.IsStranger)
         {
@@ -213,10 +213,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         _cluster.Down(node);
     }
 
-    /// <summary>
-    /// A node of an earlier version refuses connections from a removed member for days, and so never answers it. Later versions refuse them only until Akka
-    /// next prunes its list of refused nodes, within a second or two.
-    /// </summary>
+    /// <summary>Handles another node's refusal of this node's connections. Earlier AkkaKv versions refuse a removed member for days, and so never answer its membership queries. Later versions refuse it for only a second or two, until Akka prunes its list of refused nodes.</summary>
     private void OnQuarantined(ThisActorSystemQuarantinedEvent quarantined)
     {
         var node = quarantined.RemoteAddress;
@@ -247,7 +244,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     private bool IsMember(Address address, int uid) =>
         _cluster.State.Members.Any(member => member.Address.Equals(address) && member.UniqueAddress.Uid == uid && !IsDown(member));
 
-    /// <summary>Akka removes a downed member only while it is unreachable, so a member that has joined another cluster can stay in the list.</summary>
+    /// <summary>A member that has joined another cluster can stay in this cluster's member list with status Down, because Akka removes a downed member only while it is unreachable.</summary>
     private static bool IsDown(Member member) => member.Status == MemberStatus.Down;
 
     private static bool IsStaying(Member member) => member.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up;

@@ -18,9 +18,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>
-/// Composes a node from its settings: a local actor system with the data and the router, and in a cluster the <see cref="ClusterActors"/> beside it.
-/// </summary>
+/// <summary>Builds a node's actors from its settings: a local actor system for the data and router roles and, if the node is in a cluster, the separate <see cref="ClusterActors"/>.</summary>
 internal sealed class NodeActors(NodeContext context) : INodeActors
 {
     private readonly NodeSettings _settings = context.Settings;

@@ -7,10 +7,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.Dispatch;
 
-/// <summary>
-/// Runs a sentinel's actor, or the node actor of a sentinel. Heartbeats are only forwarded, so they are handled on the sender's thread. Any other message may
-/// wait for a disk, DNS or a new process, so while one may be in the mailbox the actor runs on the thread pool.
-/// </summary>
+/// <summary>The Akka dispatcher for the sentinel actor and the node actor of a sentinel. Heartbeats only need forwarding, so they are handled on the sender's thread. Any other message may block on the disk, DNS or a process start, so the actor runs on the thread pool whenever its mailbox may contain such a message.</summary>
 internal sealed class SentinelDispatcher : MessageDispatcher
 {
     private readonly ThreadLocal<InlineDispatcher.ThreadMailboxQueue> _trampoline = new(() => new InlineDispatcher.ThreadMailboxQueue());

@@ -63,7 +63,7 @@ internal static class PromotionCodePreloader
             }
         }
 
-        // Lambdas and iterators are nested types.
+        // Also preload nested types, because the compiler puts the code of lambdas and iterators into them.
         foreach (var nested in type.GetNestedTypes(Declared).Where(nested => !nested.ContainsGenericParameters))
         {
             Load(nested);

@@ -56,7 +56,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     /// <summary>Signalled after each batch is stored, and after a permanent failure.</summary>
     public EventLoopSignal Stored { get; }
 
-    /// <summary>A Unix time from which retention must keep everything restorable.</summary>
+    /// <summary>A Unix time in milliseconds. Backup retention must not delete anything that is needed to restore to this time or later.</summary>
     public long? KeepFromMs
     {
         get => _committer.KeepFromMs;
@@ -133,7 +133,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
             throw new InvalidOperationException($"The log of {uncovered.ChainId} does not have offset {uncovered.Offset}.");
         }
 
-        // The newest state must remain the last restore point even if the clock is set back.
+        // Keep the times of restore points strictly increasing, so that the newest one still sorts last if the clock is set back.
         if (point.TimeMs <= _lastAdded?.TimeMs)
         {
             point = point with { TimeMs = _lastAdded.TimeMs + 1 };
@@ -170,9 +170,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         await _committer.WaitForCleaningAsync(_options.IsContinuous ? CleaningPatienceMs : SingleBackupCleanup.AbandonedAfterMs, stop);
     }
 
-    /// <summary>
-    /// Stops writing, and tries briefly to delete discarded snapshots and a single backup that has no restore point. It does not flush, and never fails.
-    /// </summary>
+    /// <summary>Stops writing to the archive, then briefly tries to delete discarded snapshots and, for a one-off backup that reached no restore point, the backup itself. Does not flush buffered data, and never throws.</summary>
     public async Task CloseAsync()
     {
         Dispose();

@@ -21,7 +21,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
     /// </summary>
     public Manifest Manifest { get; set; } = Manifest.Empty;
 
-    /// <summary>Why the newest manifest cannot be read.</summary>
+    /// <summary>The error that prevents the backup's newest manifest from being read; null if there is none.</summary>
     public BackupException? Damage { get; private set; }
 
     public FolderEntries Entries { get; private set; } = new([], []);
@@ -58,7 +58,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
     public async Task<Manifest?> ReadSpareAsync(CancellationToken stop) =>
         FindNewest(ArchiveNames.SparePrefix) is { } sequence ? await TryReadAsync(ArchiveNames.SparePrefix, sequence, stop) : null;
 
-    /// <summary>Runs a read again if it has failed because a writer has replaced or deleted files meanwhile.</summary>
+    /// <summary>Runs a read against the backup's manifest, and retries it if it fails because a concurrent writer has replaced or deleted archive files.</summary>
     public async Task<T> ReadAsync<T>(Func<Manifest, Task<T>> read, CancellationToken stop)
     {
         string? lastProblem = null;

@@ -6,7 +6,7 @@ internal sealed record CopyOptions
     /// <summary>The directory that holds the source's snapshots and replication streams until the cutover.</summary>
     public required string WorkDirectory { get; init; }
 
-    /// <summary>Whether the first load may remove whatever the target holds.</summary>
+    /// <summary>Whether the copy's initial load may delete any data that the target server already holds.</summary>
     public bool Replaces { get; init; }
 
     /// <summary>

@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>Applies the restore points of a copy's local archive to the target, until a cutover succeeds.</summary>
+/// <summary>Runs a cluster copy: applies each restore point from the local staging archive to the target cluster, until a cutover succeeds.</summary>
 internal sealed class CopySession(
     JobEventLoop loop, CopyClusterReader source, CopyClusterReader target, CopyStagingArchive work, StandbyTarget standby, CopyOptions options,
     JobProgress progress)
@@ -18,17 +18,11 @@ internal sealed class CopySession(
     private long _retryDelayMs = 1_000;
     private long _retryAtMs = long.MinValue;
 
-    /// <summary>
-    /// The hash slots whose data differed between source and target. They are rebuilt on the target once new snapshots have replaced all those of the compared
-    /// restore point.
-    /// </summary>
+    /// <summary>The hash slots whose data differed between source and target, and the restore point at which they were compared. The slots are rebuilt on the target once the archive has new snapshots in place of all those that the restore point used.</summary>
     private (SlotSet Slots, RestorePoint Compared)? _repair;
     private bool _hasRepaired;
 
-    /// <summary>
-    /// Runs the copy session. Returns the report, and the source's write pause, which outlasts the cutover. A stop takes effect between steps, and an abort
-    /// within a step.
-    /// </summary>
+    /// <summary>Runs the copy until the cutover succeeds. Returns the report and the pause of the source's writes, which stays in effect after the cutover. <paramref name="stop"/> cancels between operations; <paramref name="abort"/> also interrupts a running operation.</summary>
     public async Task<(CopyReport Report, SourcePause Pause)> RunAsync(Func<bool> isCutoverDue, CancellationToken stop, CancellationToken abort)
     {
         progress.Begin(standby.Applied is null ? "reading" : "resuming");
@@ -132,7 +126,7 @@ internal sealed class CopySession(
             return null;
         }
 
-        // Ignore stop requests during the rest of the cutover: a stop would leave both the released target and the source taking writes.
+        // This is the last chance to stop the copy. Stop requests are ignored for the rest of the cutover, because stopping once the target server is opened to clients would leave both servers accepting writes.
         stop.ThrowIfCancellationRequested();
         pause.IgnoresStop = true;
         await standby.FinishAsync(abort);
@@ -169,7 +163,7 @@ internal sealed class CopySession(
 
         loop.Log.Warning("Source and target differ in {0}. The source takes writes again while these are rebuilt from new snapshots.", what);
 
-        // Rebuilding any slot also resends the functions and search indexes.
+        // If only the functions or search indexes differ, rebuild slot 0, because rebuilding any hash slot also resends them.
         _repair = (slots.IsEmpty ? new SlotSet([new SlotRange(0, 0)]) : slots, standby.Applied!);
         work.RequestRebase();
     }

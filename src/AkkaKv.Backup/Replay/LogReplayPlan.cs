@@ -9,10 +9,7 @@ namespace AkkaKv.Backup.Replay;
 /// <param name="Steps">The non-empty log ranges to replay, in stream order.</param>
 internal sealed record LogReplayPlan(ShardPosition Start, IReadOnlyList<(string ChainId, long From, long To)> Steps)
 {
-    /// <summary>
-    /// Finds the log ranges from a restore point to a later shard position. Returns null if the history does not continue, or the archive no longer has all of
-    /// it.
-    /// </summary>
+    /// <summary>Finds the log ranges that lead from a restore point to a later position of a shard. Returns null if that position does not follow from the restore point, or if part of the log is no longer in the archive.</summary>
     public static async Task<LogReplayPlan?> FindAsync(IArchiveReader archive, RestorePoint from, ShardPosition to, CancellationToken stop)
     {
         var steps = new List<(string ChainId, long From, long To)>();
@@ -30,7 +27,7 @@ internal sealed record LogReplayPlan(ShardPosition Start, IReadOnlyList<(string 
             (chainId, end) = (former.Id, chain.BaseOffset);
         }
 
-        // The older chain's log keeps growing while a new snapshot is stored, so the start may lie after that snapshot.
+        // The replay may start after the newer backup chain's snapshot, because the older chain's log keeps growing while that snapshot is being stored.
         steps.Insert(0, (chainId, start.Offset, end));
         return start.Offset > to.Offset
             ? null

@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup.Servers;
 
-/// <summary>Merges the views of nodes in cluster mode into one master for each shard.</summary>
+/// <summary>Determines the master of each shard by combining the cluster topologies that the individual nodes report.</summary>
 internal sealed class ShardMasterSelector
 {
     /// <summary>
@@ -8,9 +8,7 @@ internal sealed class ShardMasterSelector
     /// </summary>
     private readonly Dictionary<string, string> _names = [];
 
-    /// <summary>
-    /// Whether the node lists a master that was seen in our cluster. A node's own id is no evidence, because it may have been reset and joined another cluster.
-    /// </summary>
+    /// <summary>Whether a node belongs to the cluster being backed up, judged by whether it lists a shard that has been seen before. The node's own id proves nothing, because the node may have been reset and joined another cluster.</summary>
     public bool Knows(NodeClusterReport node) =>
         node.Masters.Where(master => !master.Slots.IsEmpty).Any(master => _names.ContainsKey(master.Name) || master.ReplicaIds.Any(_names.ContainsKey));
 
@@ -33,7 +31,7 @@ internal sealed class ShardMasterSelector
         ];
     }
 
-    /// <summary>As in Redis Cluster, a node's own entry overrides what others say about it, and a slot goes to the claim with the highest epoch.</summary>
+    /// <summary>Determines the masters from the nodes' cluster node lists. As in Redis Cluster, what a node reports about itself overrides what others report, and a slot claimed by several masters goes to the one with the highest epoch.</summary>
     private List<ShardMaster> MergeNodeLists(IReadOnlyList<NodeClusterReport> nodes)
     {
         var answered = nodes.ToLookup(node => node.NodeId);

@@ -4,13 +4,13 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>Finds the keys and channels of a request, and the access that it needs to each key.</summary>
+/// <summary>Finds the keys and pub/sub channels that a request uses, and the ACL permissions that it needs for each key.</summary>
 internal sealed class RequiredPermissionFinder
 {
     private readonly List<(int Position, KeySpec Spec)> _found = [];
     private readonly List<(int Position, KeyPermissions Permissions)> _keys = [];
 
-    /// <summary>The argument positions of the keys, with the access needed. The list is reused by the next call.</summary>
+    /// <summary>Returns the argument position of each key in a request, with the ACL permissions needed for that key. The next call reuses the returned list.</summary>
     public List<(int Position, KeyPermissions Permissions)> KeysOf(CommandRow row, in Arguments request)
     {
         _found.Clear();

@@ -28,7 +28,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
     /// <summary>Whether obsolete keys of other shards' slots are still being removed.</summary>
     public bool IsRemoving => _isRemoving;
 
-    /// <summary>The other shards' slots that have stray keys here: no import needs those keys, and nothing proves that the slot's owner has them.</summary>
+    /// <summary>The hash slots that other shards own but for which this node has stray keys: keys that are not being imported, and that the slot's owner is not known to have.</summary>
     public IEnumerable<int> StraySlots => MayHaveAny && engine.Cluster is { View.Map: { } map } cluster
         ? Enumerable.Range(0, KeySlot.Count)
             .Where(slot => !cluster.Owns(slot) && !Proofs.AllowsRemoval(slot) && CountOf(slot) > 0 && map.MoveOf(slot)?.To != cluster.ShardName)
@@ -88,7 +88,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
     /// <summary>The number of keys in all databases that are hidden because other shards own their slots.</summary>
     public long CountAll() => Enumerable.Range(0, engine.Store.DatabaseCount).Sum(index => CountIn(engine.Store[index]));
 
-    /// <summary>The number of keys in other shards' slots that no import needs and that the slot's owner may lack.</summary>
+    /// <summary>Counts the stray keys: keys in other shards' slots that are not being imported, and that the slot's owner is not known to have.</summary>
     public long CountStray() => CountAll() == 0 ? 0 : StraySlots.Sum(CountOf);
 
     /// <summary>How many keys of a slot there are in all databases.</summary>
@@ -106,7 +106,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
     /// <summary>Removes a few obsolete keys of other shards' slots; false if there was nothing to do.</summary>
     public bool RemoveSome(long nowMs)
     {
-        // Without a lease the slot map may be stale, so delete nothing.
+        // Do not delete keys of other shards' slots while this master has no lease, because its slot map may then be stale.
         if (!(_needsRecheck || _isRemoving) || engine.Cluster is not { View.Map: not null, IsMapDurable: true } cluster || !engine.ExpiresKeys(nowMs))
         {
             return false;

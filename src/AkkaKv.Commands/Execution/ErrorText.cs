@@ -88,7 +88,7 @@ public static class ErrorText
     /// <summary>The maximum number of bytes of a name, or of all arguments, that an error quotes.</summary>
     public const int ShownMax = 128;
 
-    /// <summary>A name as errors quote it: truncated, and cut at a zero byte as in Redis.</summary>
+    /// <summary>Formats a name for quoting in an error reply: truncated to a maximum length and, as in Redis, at the first zero byte.</summary>
     public static string Shown(ReadOnlySpan<byte> name, int max = ShownMax)
     {
         int end = name.IndexOf((byte)0);

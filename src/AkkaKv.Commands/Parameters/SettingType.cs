@@ -1,9 +1,9 @@
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>Parses a value as CONFIG SET takes it. Returns Redis's error text, or null. On entry the value holds the current setting.</summary>
+/// <summary>Parses a setting's value in CONFIG SET syntax. Returns Redis's error text, or null on success. When called, <c>value</c> holds the setting's current value.</summary>
 internal delegate string? SettingParser<T>(string text, ref T value);
 
-/// <summary>How the values of a setting are written. <see cref="SettingTypes"/> has all types.</summary>
+/// <summary>Describes the text format of a setting's values. All setting types are defined in <see cref="SettingTypes"/>.</summary>
 public abstract record SettingType
 {
     /// <summary>The smallest and the largest value of a number, a size or a duration, as CONFIG SET takes them.</summary>
@@ -18,7 +18,7 @@ public abstract record SettingType
     /// <summary>Whether the value is written with a unit such as mb in a redis.conf.</summary>
     public bool IsSize { get; init; }
 
-    /// <summary>The error text at <c>redis-version</c> 7.0, for a setting whose error lists more choices in later Redis versions.</summary>
+    /// <summary>The error text for an invalid value of the setting when <c>redis-version</c> is 7.0. Needed only if the error of later Redis versions lists more allowed values.</summary>
     public string? RefusalOfRedis70 { get; init; }
 }
 
@@ -28,6 +28,6 @@ public abstract record SettingType
 /// <param name="Read">Reads a setting's value from a HOCON path; null if the setting's section reads it in a format of its own.</param>
 internal sealed record SettingType<T>(SettingParser<T> Parse, Func<T, string> Show, Func<ISettingSource, string, T>? Read = null) : SettingType
 {
-    /// <summary>Replaces <see cref="Show"/> at redis-version 8.8; null if the text is the same.</summary>
+    /// <summary>Formats the setting's value instead of <see cref="Show"/> when <c>redis-version</c> is 8.8; null if both versions use the same format.</summary>
     public Func<T, string>? ShowAsRedis8 { get; init; }
 }

@@ -56,7 +56,7 @@ internal sealed unsafe class ExpiringHashes : IDisposable
         }
     }
 
-    /// <summary>Moves a hash to the end of the expiry order until <see cref="Set"/> is called for it.</summary>
+    /// <summary>Postpones the expiry of a hash's fields by sorting the hash after all others in the expiry index, until <see cref="Set"/> is called for it.</summary>
     public void Defer(ReadOnlySpan<byte> key) => Set(key, DeferredMs);
 
     /// <summary>Gets the key of a hash whose field expiry was deferred; false if there is none.</summary>

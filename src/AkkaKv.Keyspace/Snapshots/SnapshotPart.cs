@@ -11,15 +11,13 @@ public enum SnapshotPartKind
     /// </summary>
     Start,
 
-    /// <summary>The next element of a large value, in unspecified order; for a list or stream, the next node, front to back.</summary>
+    /// <summary>The next element of a large value, in unspecified order. For a list or stream, it is the next listpack node instead, from front to back.</summary>
     Element,
 
     /// <summary>A stream's metadata (<see cref="SnapshotPart.Stream"/>), which a snapshot reports after the stream's nodes.</summary>
     Stream,
 
-    /// <summary>
-    /// The next piece of a stream's consumer groups (<see cref="SnapshotPart.Group"/>), which a snapshot reports after the stream's metadata.
-    /// </summary>
+    /// <summary>The next part of a stream's consumer group data (<see cref="SnapshotPart.Group"/>). A snapshot reports the groups after the stream's metadata.</summary>
     Group,
 
     /// <summary>A stream's <see cref="SnapshotPart.Idempotency"/> state, which follows its consumer groups from RDB type 26 on.</summary>
@@ -28,11 +26,11 @@ public enum SnapshotPartKind
     /// <summary>A stream's next producer (<see cref="SnapshotPart.Producer"/>), which a snapshot reports after the stream's idempotency state.</summary>
     Producer,
 
-    /// <summary>The end of a large value in a snapshot.</summary>
+    /// <summary>Signals that the snapshot has reported all parts of a large value.</summary>
     End,
 }
 
-/// <summary>A part of a large value as it was when the snapshot began; valid during the call.</summary>
+/// <summary>One part of a large value, as it was when the snapshot began. It is valid only during the visitor call that receives it.</summary>
 public readonly ref struct SnapshotPart
 {
     internal SnapshotPart(SnapshotPartKind kind, Entry key, long count)
@@ -48,7 +46,7 @@ public readonly ref struct SnapshotPart
     /// <summary>The large value's key, with its type and expiry but without the value.</summary>
     public Entry Key { get; }
 
-    /// <summary>Number of elements of the whole value; for a list or stream, its number of nodes.</summary>
+    /// <summary>The number of elements in the whole value. For a list or stream, it is the number of listpack nodes instead.</summary>
     public long Count { get; }
 
     /// <summary>For a hash with expiring fields, the earliest expiry; otherwise <see cref="Database.NoExpiry"/>.</summary>
@@ -57,7 +55,7 @@ public readonly ref struct SnapshotPart
     /// <summary>The memory that a stream takes, in bytes.</summary>
     public long StreamBytes { get; init; }
 
-    /// <summary>The RDB type that a stream needs.</summary>
+    /// <summary>The RDB value type with which the stream must be saved.</summary>
     public byte StreamRdbType { get; init; }
 
     /// <summary>
@@ -75,7 +73,7 @@ public readonly ref struct SnapshotPart
     /// <summary>The number of list elements in <see cref="Entries"/>.</summary>
     public int EntryCount { get; internal init; }
 
-    /// <summary>The id that the ids in a stream's node are relative to.</summary>
+    /// <summary>The base id of a stream node (one listpack of entries). The node stores its entry ids as differences from the base id.</summary>
     public StreamId StreamNodeId { get; internal init; }
 
     /// <summary>The stream's metadata and its number of consumer groups, if the part's kind is <see cref="SnapshotPartKind.Stream"/>.</summary>
@@ -91,8 +89,8 @@ public readonly ref struct SnapshotPart
     public StreamProducer Producer { get; internal init; }
 }
 
-/// <summary>Called with each part of a large value. It must not change the store.</summary>
-/// <param name="state">The state that the caller passed for the snapshot's visitor.</param>
+/// <summary>A callback to which a snapshot passes each part of a large value. The callback must not modify the store.</summary>
+/// <param name="state">The caller's state object, which is passed through to the snapshot visitor.</param>
 /// <param name="database">The number that the key's database had when the snapshot began.</param>
 /// <param name="part">The next part of the large value.</param>
 public delegate void SnapshotPartVisitor<TState>(ref TState state, int database, in SnapshotPart part);

@@ -13,15 +13,10 @@ internal static unsafe class TableIteration
     // last are fuller than any others.
     private const int RandomChainLimitWhileGrowing = 16;
 
-    /// <summary>How many random buckets are drawn at a time. Sampling accepts one in two to five of them.</summary>
+    /// <summary>The number of random buckets that are picked and prefetched together. Rejection sampling accepts between one in two and one in five buckets.</summary>
     private const int DrawnTogether = 4;
 
-    /// <summary>
-    /// Visits the entries of one bucket number and returns the cursor of the next, 0 at the end. The cursor counts with its bits reversed: when
-    /// the table doubles, a bucket's entries go to numbers that differ in the highest bit alone, which this order visits next to each other;
-    /// so no entry that stays is missed (Pieter Noordhuis's method for Redis's SCAN). While the table is being resized, the bucket of
-    /// the smaller table and all that it corresponds to in the larger are visited together.
-    /// </summary>
+    /// <summary>Visits the entries in the bucket at the cursor and returns the next cursor, or 0 at the end. The cursor is incremented with its bits reversed, as in Redis's SCAN (Pieter Noordhuis's method). When the table doubles, a bucket splits into two whose indexes differ only in the highest bit, and this order visits them consecutively, so no entry that stays in the table is missed. During a resize, a bucket of the smaller table is visited together with all corresponding buckets of the larger table.</summary>
     public static ulong Scan<TState>(HashTable table, ulong cursor, ref TState state, EntryVisitor<TState> visit)
         where TState : allows ref struct
     {
@@ -61,8 +56,7 @@ internal static unsafe class TableIteration
     /// <summary>Picks a random entry of a hash table, each about equally likely; the table must not be empty.</summary>
     public static Slot Random(HashTable table, ulong random)
     {
-        // A bucket of k entries is accepted with probability k/12, so that entries in sparse buckets are not favoured. (Buckets of more than 12 are rare, and
-        // their entries are slightly less likely.) Several buckets are drawn at a time, so that their cache misses overlap.
+        // Use rejection sampling: a random bucket with k entries is accepted with probability k/12, so that entries in sparse buckets are not favoured. (Buckets with more than 12 entries are rare, and their entries are slightly less likely.) Several buckets are sampled at a time, so that their cache misses overlap.
         var chainLimit = table.Root->IsGrowing ? RandomChainLimitWhileGrowing : RandomChainLimit;
         var buckets = stackalloc Bucket*[DrawnTogether];
         var numbers = stackalloc ulong[DrawnTogether];
@@ -89,7 +83,7 @@ internal static unsafe class TableIteration
             }
         }
 
-        // Random sampling failed because the table is nearly empty and still shrinking, so take any entry.
+        // Random sampling found no entry because the hash table is nearly empty and still shrinking. Fall back to scanning for any entry.
         RandomBucket(table, random, out var start);
         var main = table.Root->Main;
         var target = table.Root->Target;
@@ -116,7 +110,7 @@ internal static unsafe class TableIteration
         }
     }
 
-    /// <summary>Prefetches the buckets that <see cref="Random"/> will look at first when it is given the same bits.</summary>
+    /// <summary>Prefetches the hash table buckets that <see cref="Random"/> will try first when it is called with the same random number.</summary>
     public static void PrefetchRandom(HashTable table, ulong random)
     {
         for (var i = 0; i < DrawnTogether && Sse.IsSupported; i++)
@@ -137,13 +131,12 @@ internal static unsafe class TableIteration
 
         if (table.Root->IsGrowing)
         {
-            // Splitting a bucket creates a second bucket, whose index comes after all indexes of the old table. The highest random bits were already used, so
-            // shift them out.
+            // While the hash table grows, each bucket that has been split adds one more bucket to choose from, numbered after the old table's buckets. Shift out the highest random bits, because they have already been used.
             index = Math.BigMul(random << 16, (ulong)main.BucketCount + table.Root->MovedBuckets, out _);
             return table.FirstBucket(index);
         }
 
-        // Draw from one index range that covers the old table's unmoved buckets and all of the new table.
+        // While the hash table is shrinking, pick uniformly from the buckets that are still in the old table and all buckets of the new table.
         var unmoved = (ulong)main.BucketCount - table.Root->MovedBuckets;
         index = Math.BigMul(random << 8, unmoved + (ulong)target.BucketCount, out _);
         return index < unmoved ? main.Find(table.Root->MovedBuckets + index) : target.Find(index - unmoved);
@@ -164,7 +157,7 @@ internal static unsafe class TableIteration
         }
     }
 
-    /// <summary>Prefetches for a scan's next steps while the table grows, covering both halves of a bucket that may have been split.</summary>
+    /// <summary>Prefetches the next buckets of a scan while the hash table is growing. A bucket may already have been split in two, so both halves are prefetched.</summary>
     private static void PrefetchWhileGrowing(HashTable table, ulong cursor)
     {
         if (!Sse.IsSupported)

@@ -8,19 +8,17 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
     /// <summary>How many candidates to search for (HNSW's ef) when a removal has left a graph node with too few neighbours.</summary>
     public const int RepairEf = 48;
 
-    /// <summary>A node with fewer links than this also accepts neighbours that the diversity heuristic rejects.</summary>
+    /// <summary>The minimum number of links for an HNSW graph node. A node with fewer also accepts neighbours that the diversity heuristic rejects.</summary>
     private int LinksMin => Math.Max(graph->RoomIn(layer) / 4, 2);
 
-    /// <summary>Links a node to some of the <see cref="GraphCandidate"/>s, which are sorted by their distance from it.</summary>
+    /// <summary>Chooses neighbours for an HNSW graph node and links it to them. The <see cref="GraphCandidate"/>s must be sorted by their distance from the node.</summary>
     public void Link(GraphNode* node, ReadOnlySpan<long> candidates, int linksMax)
     {
         LinkInNewDirections(node, candidates, linksMax);
         FillUp(node, candidates);
     }
 
-    /// <summary>
-    /// Links a node to the candidates that pass the diversity heuristic, the first part of <see cref="Link"/>. The candidates may come in several calls.
-    /// </summary>
+    /// <summary>Links an HNSW graph node to the candidates that pass the diversity heuristic. This is the first phase of <see cref="Link"/>; the candidates may be spread over several calls.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void LinkInNewDirections(GraphNode* node, ReadOnlySpan<long> candidates, int linksMax)
     {
@@ -39,7 +37,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         }
     }
 
-    /// <summary>The second part of <see cref="Link"/>: a node with too few links takes the nearest candidates.</summary>
+    /// <summary>Links an HNSW graph node to the nearest remaining candidates until it has the minimum number of links. This is the second phase of <see cref="Link"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void FillUp(GraphNode* node, ReadOnlySpan<long> candidates)
     {
@@ -58,7 +56,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         }
     }
 
-    /// <summary>Removes all links of a node, and links its former neighbours to each other.</summary>
+    /// <summary>Removes all links of an HNSW graph node in this layer, and links its former neighbours to each other.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Unlink(GraphNode* node)
     {
@@ -84,7 +82,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         }
     }
 
-    /// <summary>Takes all links from a node. Writes the ids of its former neighbours, and returns their number.</summary>
+    /// <summary>Removes all links of an HNSW graph node in this layer. Writes the ids of its former neighbours to <paramref name="orphans"/>, and returns their number.</summary>
     public int Detach(GraphNode* node, Span<int> orphans)
     {
         var count = node->Links(layer).Count;
@@ -117,7 +115,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         return count;
     }
 
-    /// <summary>Whether a node has so few links that a search for more is worth its time.</summary>
+    /// <summary>Whether an HNSW graph node has so few links in this layer that it is worth searching for more neighbours.</summary>
     public bool NeedsRepair(GraphNode* node) => node->Links(layer).Count < LinksMin && graph->Entry->Level >= layer;
 
     private bool IsStranger(GraphNode* node, long candidate) =>
@@ -151,10 +149,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         return true;
     }
 
-    /// <summary>
-    /// Tries to link two nodes. A target without room drops a link only if that link's ends stay connected in another way, so that linking never splits the
-    /// graph.
-    /// </summary>
+    /// <summary>Tries to link an HNSW graph node to a candidate. A candidate that has no room for another link drops one only if the two nodes of that link stay connected by another path, so that linking never splits the graph.</summary>
     private void TryLink(GraphNode* node, long candidate)
     {
         var target = graph->Nodes[GraphCandidate.IdOf(candidate)];
@@ -197,7 +192,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         return false;
     }
 
-    /// <summary>Connects a node that has too few links by splitting the target's longest link: the node is linked to both of its ends instead.</summary>
+    /// <summary>Connects an HNSW graph node that has too few links by inserting it into the longest link of <paramref name="target"/>: that link is replaced by links from the node to both of its ends.</summary>
     private bool TryTakeOverLink(GraphNode* node, GraphNode* target)
     {
         var own = node->Links(layer);

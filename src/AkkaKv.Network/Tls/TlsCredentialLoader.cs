@@ -81,7 +81,7 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
         {
             var leaf = isEncrypted ? Decrypt(certificate, key, passwords) : X509Certificate2.CreateFromPem(certificate, key);
 
-            // Windows cannot use a key that exists only in memory.
+            // On Windows, reload the certificate through PKCS#12, because Windows TLS cannot use a private key that exists only in memory.
             if (OperatingSystem.IsWindows())
             {
                 leaf = X509CertificateLoader.LoadPkcs12(leaf.Export(X509ContentType.Pkcs12), null);
@@ -129,7 +129,7 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
     {
         try
         {
-            // The directory may also contain other files.
+            // Skip files that contain no PEM certificate, because the CA directory may hold other files too.
             foreach (var file in files.List(directory))
             {
                 var text = files.ReadText(file);

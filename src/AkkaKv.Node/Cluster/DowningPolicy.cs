@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Cluster;
 
-/// <summary>Decides which members are removed: those that no node on this side of a partition reaches. A node never removes itself.</summary>
+/// <summary>Decides which cluster members to remove: those that no node on this side of a network partition can reach. A node never removes itself.</summary>
 /// <remarks>
 /// Membership decides nothing about data, so both sides of a partition may keep running; <see cref="SeedWatch"/> merges them afterwards. The side with the
 /// majority of sentinels acts first. By the time the other side acts, its gossip is ignored, so a partition that heals at that moment cannot down the members
@@ -9,14 +9,14 @@ namespace AkkaKv.Node.Cluster;
 /// <param name="stableAfterMs">How long a member must be unreachable before the side with the majority of sentinels removes it.</param>
 internal sealed class DowningPolicy(long stableAfterMs)
 {
-    /// <summary>A side without a majority of sentinels waits this many times longer. It must act too, because the sentinels may be dead.</summary>
+    /// <summary>The factor by which a partition side without a majority of the sentinels waits longer before it removes unreachable members. It must still remove them eventually, because the other sentinels may be dead.</summary>
     private const int MinorityFactor = 4;
 
     private Dictionary<string, long> _cutOffForMs = [];
 
     /// <summary>Returns the unreachable cluster members to remove now.</summary>
     /// <param name="members">All members that are not down or exiting, in the same order at every node.</param>
-    /// <param name="elapsedMs">The time that this process has run since the last call.</param>
+    /// <param name="elapsedMs">How long this process has been running since the previous call, in milliseconds.</param>
     public IReadOnlyList<string> SelectMembersToDown(IReadOnlyList<MemberView> members, long elapsedMs)
     {
         _cutOffForMs = members.Where(member => member.IsUnreachable && !member.IsReached)
@@ -41,5 +41,5 @@ internal sealed class DowningPolicy(long stableAfterMs)
 /// <param name="Address">The member's address.</param>
 /// <param name="IsSentinel">Whether the member has the sentinel role.</param>
 /// <param name="IsUnreachable">Whether at least one node misses the member's heartbeats.</param>
-/// <param name="IsReached">Whether some node on this side still exchanges gossip with the member.</param>
+/// <param name="IsReached">Whether some node on this side of a network partition still exchanges gossip with the cluster member.</param>
 internal sealed record MemberView(string Address, bool IsSentinel, bool IsUnreachable, bool IsReached);

@@ -18,9 +18,7 @@ public sealed class BusyScriptResponder(IClock clock)
     private readonly HashSet<ClientConnection> _opening = [];
     private long _servedAt;
 
-    /// <summary>
-    /// Registers a new connection. Its session begins either when the keyspace handles the connection's message, or earlier, during a long script.
-    /// </summary>
+    /// <summary>Registers a new client connection. Its session begins when the keyspace actor processes the message that announces the connection, or earlier if clients are answered during a long script.</summary>
     internal void Announce(ClientConnection connection)
     {
         lock (_gate)
@@ -29,7 +27,7 @@ public sealed class BusyScriptResponder(IClock clock)
         }
     }
 
-    /// <summary>Claims a registered connection to begin its session; false if the session has already begun.</summary>
+    /// <summary>Removes a new client connection from the set of those waiting for a session, so that the caller can start its session. Returns false if the session has already been started.</summary>
     internal bool TakeAnnounced(ClientConnection connection)
     {
         lock (_gate)
@@ -38,7 +36,7 @@ public sealed class BusyScriptResponder(IClock clock)
         }
     }
 
-    /// <summary>Answers the requests that have arrived. Called inside the keyspace actor, from inside a long script.</summary>
+    /// <summary>Answers waiting client requests during a long-running script. Called by the script's execution, inside the keyspace actor.</summary>
     internal void Serve(KeyspaceWorkContext turn)
     {
         var now = clock.MonotonicMs;
@@ -69,10 +67,7 @@ public sealed class BusyScriptResponder(IClock clock)
         }
     }
 
-    /// <summary>
-    /// Whether the session has a reply, such as to a blocking pop, that was produced in the same keyspace message as the running script and must wait for
-    /// durability. That message's writes reach the disk and the replicas only after the message has been handled, so the client must wait until then.
-    /// </summary>
+    /// <summary>Whether the client has a buffered reply that must not be sent before its write is durable, such as the reply to a blocking pop. Such a reply comes from the same keyspace actor message as the running script, and that message's writes reach the disk and the replicas only after the message has been fully processed.</summary>
     private static bool HasUnsafeOutput(ClientSession session, KeyspaceWorkContext turn) =>
         session.Output.Length > 0
             && (turn.Commits.Quorum is { HoldsReplies: true } || (turn.Commits.Stream is { } stream && stream.HoldsReplies(isAfterWrite: true)));

@@ -12,7 +12,7 @@ internal interface INodeActors
     /// <summary>Whether a keyspace has been started.</summary>
     bool HasData { get; }
 
-    /// <summary>Whether the node needs a lease to be master, which it can hand over.</summary>
+    /// <summary>Whether the node uses a lease from the sentinels to act as master, and so can hand its master role over to a replica.</summary>
     bool HasLease { get; }
 
     /// <summary>How long the router may take to <see cref="Drain"/>; null if the node has none.</summary>
@@ -27,7 +27,7 @@ internal interface INodeActors
     /// <summary>Starts the warm-up tasks that were postponed until the node's data were loaded.</summary>
     void WarmUp();
 
-    /// <summary>Waits until the sentinels allow the node to stop. The wait takes time only if the sentinels assign the shards.</summary>
+    /// <summary>Waits until the sentinels allow the node to stop. It completes at once unless the sentinels manage the assignment of nodes to shards.</summary>
     void AskToLeave(Action<NodeStopDecision> answered);
 
     /// <summary>Asks whether the node is a master with a replica that could take over.</summary>

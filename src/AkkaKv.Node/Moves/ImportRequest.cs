@@ -6,10 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>
-/// One CLUSTER MIGRATION IMPORT at the target: asks the source to start a move, then polls its status. It only observes, so losing it loses no data. The result
-/// from the source is final only once the move is gone from this node's slot map, because the sentinels may complete a move whose source has failed.
-/// </summary>
+/// <summary>Runs one CLUSTER MIGRATION IMPORT on the target shard: asks the source shard to start a slot move, then polls the move's status. This object only observes the move, so no data is lost if the object is. The source's result is final only once the move is gone from this node's slot map, because the sentinels may complete a move whose source has failed.</summary>
 internal sealed class ImportRequest
 {
     private const long AskEveryMs = 250;
@@ -41,7 +38,7 @@ internal sealed class ImportRequest
 
     private bool IsMoving => _host.Cluster.View.Map?.Moves.Any(move => move.To == _task.To && move.HasAnyOf(_task.Slots)) == true;
 
-    /// <summary>Asks the source to cancel the move. Returns false if it is too late, or cancellation was already requested.</summary>
+    /// <summary>Asks the source shard to cancel the slot move. Returns false if it is too late to cancel, or if cancellation was already requested.</summary>
     public bool Cancel()
     {
         if (IsOver || _isCancelWanted || _verdict is not null)

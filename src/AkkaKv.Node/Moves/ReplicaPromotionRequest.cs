@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>A replica's request for a handover: it sends its master <c>FAILOVER TO</c> itself, on a separate connection.</summary>
+/// <summary>Lets a replica request its own promotion: it opens a separate connection to its master and sends <c>FAILOVER TO</c> with its own address.</summary>
 internal static class ReplicaPromotionRequest
 {
     /// <summary>How long the master waits for this node to catch up before it resumes serving.</summary>

@@ -10,7 +10,7 @@ namespace AkkaKv.Node.Outbound;
 /// <param name="Timeout">The call's time limit; <see cref="TimeoutKind"/> says which period it covers.</param>
 internal sealed record RespRequest(ConnectRequest Target, OutputBuffer Commands, int ReplyCount, TimeSpan Timeout)
 {
-    /// <summary>AUTH commands, which are tried until the server accepts one. If it accepts none, the call ends as refused.</summary>
+    /// <summary>The AUTH commands to try in order until the server accepts one. If the server rejects them all, the call is reported as refused.</summary>
     public IReadOnlyList<string[]> Logins { get; init; } = [];
 
     /// <summary>
@@ -22,7 +22,7 @@ internal sealed record RespRequest(ConnectRequest Target, OutputBuffer Commands,
     /// <summary>The period that <see cref="Timeout"/> applies to.</summary>
     public TimeoutKind TimeoutKind { get; init; }
 
-    /// <summary>If set, each line shorter than this length counts as a reply, as for MIGRATE in Redis. Otherwise replies are RESP values.</summary>
+    /// <summary>If set, replies are read as single lines that must be shorter than this length, as Redis's MIGRATE reads them. If null, replies are parsed as RESP values.</summary>
     public int? LineLengthMax { get; init; }
 
     /// <summary>Optional counters for the bytes that the call sends and receives.</summary>
@@ -41,7 +41,7 @@ internal sealed record RespRequest(ConnectRequest Target, OutputBuffer Commands,
     }
 }
 
-/// <summary>The period that the timeout of a <see cref="RespRequest"/> applies to.</summary>
+/// <summary>Selects which phase of a call is limited by the timeout of a <see cref="RespRequest"/>.</summary>
 internal enum TimeoutKind
 {
     /// <summary>The timeout covers the time from the established connection to the last reply. Connecting has limits of its own.</summary>

@@ -9,7 +9,7 @@ namespace AkkaKv.Node.Peers;
 /// <param name="self">This node's announcement, with its roles and address.</param>
 /// <param name="local">The actors of this node's roles.</param>
 /// <param name="members">The other nodes of the cluster.</param>
-/// <param name="rejoin">Holds the node's view of the shards.</param>
+/// <param name="rejoin">Provides this node's current knowledge of the shards and their nodes.</param>
 /// <param name="machine">The node's clock and network.</param>
 internal sealed class AddressPrefetch(NodeAnnouncement self, LocalRoleMailboxes local, ClusterNodes members, RejoinState rejoin, Machine machine)
 {

@@ -9,7 +9,7 @@ namespace AkkaKv.Node.Peers;
 /// <summary>Sends messages to the other nodes, chosen by role or by shard. A node of another cluster gets only announcements.</summary>
 internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, ClusterRecordKeeper? memory)
 {
-    /// <summary>Whether the node has announced another cluster's id.</summary>
+    /// <summary>Whether the given node has announced a cluster id that differs from this node's.</summary>
     public bool IsForeign(HostPort node) => memory?.Foreign.Has(node) == true;
 
     /// <summary>Whether a message comes from another cluster.</summary>

@@ -10,13 +10,10 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// replica skips the command and still confirms its offset, so it must never get that command. Runs on the replica's actor; a replica that understands
 /// everything has no filter.
 /// </summary>
-/// <remarks>
-/// The filter holds no bytes back. A command is judged before its last byte, and a replica executes neither an incomplete command nor an incomplete
-/// transaction, so the link may be cut inside either.
-/// </remarks>
+/// <remarks>The filter does not buffer the replication stream. It detects an unsupported command before that command's last byte is sent. Closing the connection at that point is safe, because a replica never executes an incomplete command or transaction.</remarks>
 internal sealed class StreamCompatibilityFilter(Dialect dialect)
 {
-    /// <summary>The most bytes of a key that are reported; a longer key is cut.</summary>
+    /// <summary>The maximum number of bytes reported of a key that the replica cannot handle; a longer key is truncated.</summary>
     private const int KeyLengthMax = 1024;
     private const int PayloadIndex = 3;
     private const int LineEndLength = 2;
@@ -48,7 +45,7 @@ internal sealed class StreamCompatibilityFilter(Dialect dialect)
 
     private ReadOnlySpan<byte> Name => _name.AsSpan(0, _nameLength);
 
-    /// <summary>Takes the next bytes of the stream and returns how many of them may be sent: all, unless it has found an <see cref="Obstacle"/>.</summary>
+    /// <summary>Inspects the next bytes of the replication stream and returns how many of them may be sent to the replica. That is all of them, unless an unsupported command (<see cref="Obstacle"/>) was found.</summary>
     public int Pass(ReadOnlySpan<byte> bytes)
     {
         var commandAt = 0;

@@ -6,10 +6,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// The link of a replica to its master. It owns the socket and hosts <see cref="UpstreamLink"/>; commands of the
-/// stream go to the keyspace a batch at a time, a snapshot is loaded here and handed over when it is complete.
-/// </summary>
+/// <summary>A replica's connection to its master. It owns the socket and runs the <see cref="UpstreamLink"/> state machine. It passes replicated commands to the keyspace in batches; it loads a snapshot itself, and passes it to the keyspace once it is complete.</summary>
 /// <param name="master">The keyspace's side of the link to the master.</param>
 /// <param name="access">Provides the TLS certificates for each connection to the master.</param>
 /// <param name="traffic">Counts the bytes of the link to the master.</param>
@@ -184,7 +181,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
 
     private void OnAdopted(UpstreamMessage.SnapshotInstalled adopted)
     {
-        // Free the old data on a worker, because this thread may serve clients.
+        // Free the data set that the snapshot replaced on a worker thread, because the current thread may also be serving clients.
         _machine.Workers.Run(adopted.Old.Dispose);
         if (adopted.Generation != _generation || _link?.State != UpstreamState.Loading)
         {
@@ -206,7 +203,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
         Step(UpstreamInput.UpstreamTimerTick.Instance);
     }
 
-    /// <summary>Processes the received bytes: passes them to the link, or as commands to the keyspace, and then receives more.</summary>
+    /// <summary>Processes the bytes received from the master, and then resumes receiving. Commands of the replication stream go to the keyspace; all other bytes go to the replication link's state machine.</summary>
     private void Advance(MasterConnection connection)
     {
         while (connection == _connection && connection.Unread.Length > 0 && !_keyspaceHasBuffer)
@@ -248,7 +245,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
         connection.Resume(_link?.State == UpstreamState.Streaming);
     }
 
-    /// <summary>Posts the complete commands to the keyspace. Returns false if there is none yet, or the stream is damaged.</summary>
+    /// <summary>Passes the complete commands received from the master to the keyspace. Returns false if no command is complete yet, or if the replication stream is corrupt.</summary>
     private bool GiveCommands(MasterConnection connection)
     {
         if (connection.ParseCommands() is { } problem)

@@ -63,7 +63,7 @@ internal sealed class NodePersistence
     /// <summary>Whether the node's data are loaded. Nothing is saved before that.</summary>
     public bool IsReady { get; set; }
 
-    /// <summary>The numbers of keys loaded, and skipped as expired, at the start.</summary>
+    /// <summary>The number of keys loaded at startup, and the number skipped because they had expired.</summary>
     public (long Keys, long Expired) Loaded { get; set; }
 
     /// <summary>Converts between the keys' in-memory access clocks and the RDB's LRU or LFU data, relative to the current time.</summary>
@@ -145,7 +145,7 @@ internal sealed class NodePersistence
     /// Keeps the RDB file, the append-only file and quorum.json, as they are on the disk now, in a new directory below <c>kept</c>, and logs where and why. The
     /// node's own files remain. Returns what went wrong, or null; after an error the caller must not destroy the data.
     /// </summary>
-    /// <param name="reason">Why the files are kept, as a clause for the log: "the node is about to load the data of ...".</param>
+    /// <param name="reason">Why the data files are being preserved. The log prints it after "because", for example "the node is about to load the data of ...".</param>
     /// <param name="keepsAppending">
     /// Whether commands that must not reach the preserved copy (deletions, for example) will be appended to the current append-only file. If so, its last
     /// incremental file is copied instead of hard-linked.
@@ -187,7 +187,7 @@ internal sealed class NodePersistence
         return SaveNow();
     }
 
-    /// <summary>DEBUG RELOAD: saves, and loads the file instead of the data or in addition to them. Returns what went wrong, or null.</summary>
+    /// <summary>Implements DEBUG RELOAD: saves the RDB file and loads it again, either replacing the current data or merging into it. Returns an error message, or null on success.</summary>
     public string? Reload(ReloadOptions options)
     {
         if (Running is not null)
@@ -209,7 +209,7 @@ internal sealed class NodePersistence
         return RdbReload.Run(load, Engine, options);
     }
 
-    /// <summary>An empty store to load into: with the engine's limits, and keys that count as used now.</summary>
+    /// <summary>Creates an empty store to load data into. It has the engine's encoding limits, and new keys in it get the current time as their last access.</summary>
     public Store NewStore()
     {
         var store = new Store(Engine.Store.DatabaseCount, Engine.Store.HashSeed) { NewEntryClock = KeyUse.NewClock, Grouping = Engine.Store.Grouping };
@@ -217,9 +217,7 @@ internal sealed class NodePersistence
         return store;
     }
 
-    /// <summary>
-    /// Called after all data were flushed. Cancels a running save and, if save points are set, saves now: otherwise either file would bring the data back.
-    /// </summary>
+    /// <summary>Called after all data were flushed. Cancels a running save and, if <c>save</c> rules are set, saves at once. Otherwise the running save or the old RDB file would bring the flushed data back.</summary>
     public void DataSetFlushed()
     {
         Running?.Cancel();
@@ -229,7 +227,7 @@ internal sealed class NodePersistence
         }
     }
 
-    /// <summary>To be called several times a second: saves when a save point or a client wants it.</summary>
+    /// <summary>Starts a background save if a <c>save</c> rule is met or a client has scheduled one. Must be called several times a second.</summary>
     public void Cron()
     {
         if (Running is not null || IsRewriting || !IsReady || (!_lastSaveOk && _clock.Since(_lastTryAt) < RetryDelay))
@@ -237,7 +235,7 @@ internal sealed class NodePersistence
             return;
         }
 
-        // While writes are refused, the next save point may be an hour away, or never come.
+        // If writes are being refused because a save failed, retry the save now: the next <c>save</c> rule might not trigger for an hour, or ever.
         if (_isScheduled || RefusesWrites)
         {
             Begin();
@@ -348,7 +346,7 @@ internal sealed class NodePersistence
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The client gets the error. Only a failed background save, which no client sees, causes writes to be refused.
+            // A failed foreground save only returns its error to the client. Writes are refused only after a failed background save, whose error no client sees.
             _file.Discard();
             _log.Error("Saving to {0} failed: {1}", _file.FilePath, e.Message);
             return e.Message;
@@ -356,7 +354,7 @@ internal sealed class NodePersistence
     }
 
     /// <param name="snapshot">The snapshot of the store to write to the RDB file.</param>
-    /// <param name="isInCommand">Whether a command is running. It is not in the replication stream yet, so the data match no offset.</param>
+    /// <param name="isInCommand">Whether the save happens in the middle of a command. That command is not in the replication stream yet, so the saved data correspond to no replication offset.</param>
     private SnapshotDump Dump(StoreSnapshot snapshot, bool isInCommand = false)
     {
         var preamble = new RdbPreamble(

@@ -3,10 +3,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>
-/// Repeatedly asks the other quorum members and the current master, until their answers prove that the shard has every acknowledged write
-/// (<see cref="ShardCompletenessCheck"/>) or the wait times out.
-/// </summary>
+/// <summary>Repeatedly queries the other quorum members and the current master for their replication state, until the answers prove that those nodes have every acknowledged write (<see cref="ShardCompletenessCheck"/>) or a timeout expires.</summary>
 /// <param name="machine">The node's clock, timers and network.</param>
 /// <param name="own">This node's name and the members of its shard's quorum.</param>
 /// <param name="shard">Returns the current facts about the shard, on any thread.</param>
@@ -16,7 +13,7 @@ namespace AkkaKv.Node.Saving;
 internal sealed class ShardCompletenessProbe(
     Machine machine, QuorumReport own, Func<OwnShardIdentity> shard, MemberInfoClient others, Action<bool> done, CancellationToken cancellation)
 {
-    /// <summary>How long the other quorum members are asked, because they may be starting at the same time.</summary>
+    /// <summary>How long to keep querying the other quorum members. They may not answer at first, because they may be starting at the same time as this node.</summary>
     private static readonly TimeSpan WaitTimeMax = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(250);

@@ -28,7 +28,7 @@ public static class AofTailCheck
             return false;
         }
 
-        // Commands without a checksum line do not say how long they were meant to be.
+        // Commands that have no checksum line before them do not count as zeroed, because without that line their intended length is unknown.
         var rest = bytes[..file.Read(bytes, offset)];
         if (rest is not [(byte)'#' or 0, ..])
         {

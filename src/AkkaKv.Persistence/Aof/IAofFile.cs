@@ -1,6 +1,6 @@
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>A file of commands that grows at its end. Used by one thread at a time.</summary>
+/// <summary>An append-only file of commands. Only one thread may use it at a time.</summary>
 public interface IAofFile : IDisposable
 {
     /// <summary>The file's path, for messages.</summary>

@@ -32,12 +32,9 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
         _worker.Wake();
     }
 
-    /// <summary>
-    /// Queues the next piece of the RDB and takes ownership of it. Returns false if the queue is full; the caller must then wait for the callback that reports
-    /// free room.
-    /// </summary>
+    /// <summary>Queues the next chunk of the RDB file for writing, and takes ownership of the buffer. Returns false if the queue is now full; the caller must then wait for the callback that reports free room.</summary>
     /// <param name="piece">The next bytes of the RDB.</param>
-    /// <param name="isLast">Whether this piece is the last of the RDB file.</param>
+    /// <param name="isLast">Whether these are the final bytes of the RDB file.</param>
     /// <param name="needsNewestVersion">Whether the RDB's values need the newest format version; see <see cref="SnapshotDump.NeedsNewestVersion"/>.</param>
     public bool Add(OutputBuffer piece, bool isLast, bool needsNewestVersion = false)
     {
@@ -142,7 +139,7 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
 
     private string? Finish()
     {
-        // Under the lock, so that the old file is never replaced after Cancel has returned.
+        // Commit the new RDB file under the lock, so that it never replaces the old file after Cancel has returned.
         lock (_gate)
         {
             if (!_isCancelled)

@@ -3,18 +3,15 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>
-/// Reads the primitives of the format from the bytes that have arrived. A method returns false when the bytes end too early;
-/// <see cref="Needed"/> is then the least number of bytes, from the start of the record, with which another attempt can get further.
-/// </summary>
+/// <summary>Reads RDB primitives, such as lengths and integers, from the bytes received so far. A method returns false if the input ends too early; <see cref="Needed"/> then gives the minimum number of bytes that a retry needs, counted from the start of the current RDB record.</summary>
 internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
 {
     private readonly ReadOnlySpan<byte> _bytes = bytes;
 
-    /// <summary>Bytes consumed since the start of the record.</summary>
+    /// <summary>The number of bytes read since the start of the current RDB record.</summary>
     public int Position { get; private set; }
 
-    /// <summary>After a method has returned false, the minimum number of bytes from the start of the record that the next attempt needs.</summary>
+    /// <summary>After a read has failed for lack of input, the minimum number of bytes that a retry needs, counted from the start of the current RDB record.</summary>
     public long Needed { get; private set; }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

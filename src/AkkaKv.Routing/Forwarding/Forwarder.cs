@@ -5,7 +5,7 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary>Sends a client's requests to the masters, in order, as soon as each may go. Every request takes this path, with one shard or with many.</summary>
+/// <summary>Forwards one client's requests to the masters, in order, as soon as each can be sent. The router uses it for every request, whether the cluster has one shard or many.</summary>
 /// <remarks>
 /// Requests for different shards can overtake each other. A request that changes the client's state, blocks, or goes to all shards runs alone instead: earlier
 /// requests are answered before it is sent, and it is answered before the next is sent.
@@ -23,7 +23,7 @@ internal sealed class Forwarder
     private readonly RequestPlanner _planner;
     private readonly RequestSender _sender;
 
-    /// <summary>The request that must be answered before another is sent.</summary>
+    /// <summary>The client's in-flight request whose reply must arrive before the router forwards any more of that client's requests.</summary>
     private Request? _barrier;
     private DedicatedConnection? _checking;
     private long _sentByVersion;
@@ -94,7 +94,7 @@ internal sealed class Forwarder
                 break;
             }
 
-            // Sending the request may have truncated the queue.
+            // Advance only if the request is still next in the queue, because sending it may have dropped the client's later requests.
             if (Queue.NextToSend == request)
             {
                 Queue.NextToSend = request.Next;
@@ -139,7 +139,7 @@ internal sealed class Forwarder
     /// <summary>Tries to send a request to its master. Returns false if the request must wait, and all later requests with it.</summary>
     private bool TrySend(Request request)
     {
-        // Routed by a new slot map, a request could overtake one that the slot's former owner is about to refuse.
+        // After the slot map has changed, wait for the client's in-flight requests. Otherwise this request could reach a slot's new owner ahead of an earlier request that the former owner is about to refuse.
         if (Lanes.InFlight > 0 && _sentByVersion != _loop.Shards.Version)
         {
             return false;
@@ -244,18 +244,12 @@ internal sealed class Forwarder
         return action is RouterAction.Replication or RouterAction.FlushScripts || (to != RoutingTarget.SplitKeys && FanOut.Applies(request));
     }
 
-    /// <summary>
-    /// Whether later requests must wait for this request's reply. A request for several slots is refused as a whole when one of the slots moves, while the
-    /// other slots are still served.
-    /// </summary>
+    /// <summary>Whether the client's later requests must wait for this request's reply. A multi-slot request needs this while slots are moving: it is refused as a whole if one of its slots moves, and later requests for its other slots could then overtake it.</summary>
     private bool IsBarrier(Request request) => request.Transaction is not null
         ? request.TransactionOffset == 0 && !Transactions.MayPipeline
         : request.Slot == Request.SeveralSlots && _loop.Shards.AreSlotsMoving;
 
-    /// <summary>
-    /// Whether a request's slot has just moved. The new owner may refuse the request, then learn of the move and execute the next, so that the first could not
-    /// be retried in order.
-    /// </summary>
+    /// <summary>Whether a request's hash slot has just moved to another shard, which may not know of the move yet. That shard could refuse this request and then execute the client's next one, so this request could not be retried in order.</summary>
     private bool MayComeTooEarly(Request request) => !request.IsQueued && _loop.Shards.HasJustMoved(request.Transaction?.Slot ?? request.Slot);
 
     private bool TrySendWhole(Request request)
@@ -367,16 +361,13 @@ internal sealed class Forwarder
 
     private bool MustFollowOtherShards(Request request, ClientShardRoute lane) => request.Command.Action switch
     {
-        // While slots move, this shard may refuse an earlier write, which is then sent to another shard.
+        // While slots are moving, PUBLISH waits for the client's earlier writes even on the same shard, because the shard may refuse such a write, which is then resent to another shard.
         RouterAction.Publish => Lanes.InFlight > lane.InFlight || (_hasSentKeys && _loop.Shards.AreSlotsMoving),
         RouterAction.DefineScript or RouterAction.NameScript => Scripts.MustWait(request, lane),
         _ => false,
     };
 
-    /// <summary>
-    /// Asks a master for the ACL check of a request that is not forwarded unchanged to any single master. Returns false until the reply arrives; a denial
-    /// becomes the request's reply.
-    /// </summary>
+    /// <summary>Asks a master to check the ACL permissions for a request that the router will not forward unchanged to one master. Returns false until the master has answered. If permission is denied, the master's error becomes the request's reply.</summary>
     private bool TryCheckRights(Request request)
     {
         if (request.Details is { IsChecked: true })
@@ -424,7 +415,7 @@ internal sealed class Forwarder
             sinceMs = Math.Min(sinceMs, lane.Shard.DownSinceMs);
         }
 
-        // A master that has accepted the connection is only busy, or paused.
+        // Do not time the request out if the master has accepted the connection but not finished the handshake: that master is busy or paused, not down.
         var isBusy = lane is { Shard.IsUp: true, Own.State: ConnectionState.Greeting or ConnectionState.Introducing, HasFailed: false };
         if (lane?.Refusal is null && (isBusy || !HasWaitedTooLong(sinceMs)))
         {
@@ -432,7 +423,7 @@ internal sealed class Forwarder
             return false;
         }
 
-        // Giving up on a request may also drop the client's later requests.
+        // Wait for the in-flight requests before failing a request that the router handles itself, because failing it may also drop the client's later requests.
         if (Lanes.InFlight > 0 && request.Command.Rule.To == RoutingTarget.Router)
         {
             return false;
@@ -466,14 +457,14 @@ internal sealed class Forwarder
             return;
         }
 
-        // After an error the client would continue as if outside the transaction, while its commands were only queued.
+        // Reply OK to DISCARD even though no master is available. After an error reply, the client would assume that it had left the transaction, while its next commands were only being queued.
         if (request is { Transaction: not null, Command.Action: RouterAction.Discard })
         {
             _client.Replies.Answer(request, "+OK\r\n"u8);
             return;
         }
 
-        // Answer as if timed out: job workers treat an error from a blocking command as fatal.
+        // Reply to a blocking command as if it had timed out, because job queue clients treat an error from a blocking command as fatal.
         if (request is { Blocks: true, Details.WaitsUntilMs: not null, Command.Rule.To: not RoutingTarget.WrittenShards })
         {
             _client.Replies.Answer(request, _client.Replies.NullArray);
@@ -482,8 +473,7 @@ internal sealed class Forwarder
 
         _client.Replies.Fail(request, error);
 
-        // If the client continued after this failed request, its later requests would run as the wrong user, in the wrong database or outside their
-        // transaction.
+        // Close the connection after a failed request that would have changed the client's state. Otherwise the client's later requests would run as the wrong user, in the wrong database or outside their transaction.
         var isMulti = request is { Transaction: not null, TransactionOffset: 0 };
         if (isMulti || (request.Transaction is null && (request.Command.Action is RouterAction.Login or RouterAction.Reset or RouterAction.Watch
             || request.Command.Name is "select" or "client|tracking")))

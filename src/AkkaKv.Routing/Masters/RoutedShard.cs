@@ -13,7 +13,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     /// </summary>
     private const int SharedMax = 512;
 
-    /// <summary>How long requests wait for the subscribers to arrive at a new master.</summary>
+    /// <summary>The maximum time for which the router delays requests to a new master while pub/sub clients resubscribe there.</summary>
     private const long ResubscribeMaxMs = 1_000;
 
     /// <summary>How long connections to a shard stay open after it has lost its last slot, for push messages still in transit.</summary>
@@ -59,7 +59,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     /// <summary>The master has a different secret, so the router treats it like a plain Redis server.</summary>
     public bool RejectsProof { get; private set; }
 
-    /// <summary>Whether the last attempt to connect to the master did not fail.</summary>
+    /// <summary>Whether the shard has a known master that no failed connection attempt has marked as unreachable.</summary>
     public bool MayConnect => Master is not null && !_isUnreachable;
 
     /// <summary>Whether the master is reachable and not reported down.</summary>
@@ -70,12 +70,10 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public bool IsHandingOver => loop.NowMs < _handoverUntilMs;
 
-    /// <summary>Whether the shard's master is so new that requests are held until the subscribers have resubscribed there.</summary>
+    /// <summary>Whether the shard's master changed so recently that the router may still delay requests until pub/sub clients have resubscribed at the new master.</summary>
     public bool AwaitsSubscribers => loop.NowMs < _resubscribeUntilMs;
 
-    /// <summary>
-    /// Whether requests may be sent to the shard. False while they are held for a handover, or for subscribers that would miss their messages.
-    /// </summary>
+    /// <summary>Whether requests may be sent to the shard. False while the router delays requests during a planned failover, or until pub/sub clients have resubscribed at the new master so that they miss no messages.</summary>
     public bool TakesRequests => !IsHandingOver && (!AwaitsSubscribers || !loop.Common.IsResubscribing);
 
     public void Update(MasterAddress? master, bool isReportedDown, bool hasSlots, bool isInUse)
@@ -125,7 +123,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         return connection;
     }
 
-    /// <summary>Wakes the client as soon as a shared connection is ready.</summary>
+    /// <summary>Registers a client to be woken when one of the shared connections to the master becomes ready.</summary>
     public void AddWaiter(RoutedClient client) => _waiters.Add(client);
 
     public void WakeWaiters()
@@ -153,7 +151,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         (RejectsProof, _proofRetryAtMs) = (true, loop.NowMs + ProofRetryMs);
     }
 
-    /// <summary>Called when the master accepts the router's secret again on new connections. Clients keep their existing connections.</summary>
+    /// <summary>Called when a master that had rejected the router's cluster secret accepts it on a new connection. Clients keep their existing connections.</summary>
     public void OnProofAccepted()
     {
         RejectsProof = false;
@@ -183,7 +181,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
         Control = null;
 
-        // A master that refuses connections is up, and clients should get its error.
+        // A master that rejects the connection with an error reply still counts as reachable, so that clients get that error.
         var isUnreachable = control is { Socket: null } or { WasReady: false, Refusal: null, IsTrusted: false };
         if (IsUp && isUnreachable)
         {

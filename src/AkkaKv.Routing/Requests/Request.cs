@@ -49,7 +49,7 @@ internal sealed class Request(bool isForGroups = false)
 
     public bool IsForGroups => isForGroups;
 
-    /// <summary>The memory counted for the request, without its reply. A group's buffer may be much larger than its content.</summary>
+    /// <summary>The bytes of memory accounted to the request, excluding its reply. For a group of pipelined requests the whole buffer counts, because it may be much larger than its content.</summary>
     public int HeldBytes => (isForGroups ? Bytes.Array.Length : Bytes.Length) + (Count * Overhead);
 
     /// <summary>The request's buffered reply; empty if the reply went straight to the client.</summary>
@@ -70,7 +70,7 @@ internal sealed class Request(bool isForGroups = false)
     /// <summary>Whether <see cref="RequestPlanner"/> has processed the request. Stays set on a retry.</summary>
     public bool IsPlanned { get; set; }
 
-    /// <summary>CLIENT REPLY suppresses the reply.</summary>
+    /// <summary>Whether the client has turned off this request's reply with CLIENT REPLY.</summary>
     public bool IsMuted { get; set; }
 
     /// <summary>Whether CLIENT CACHING was given for this request.</summary>
@@ -116,7 +116,7 @@ internal sealed class Request(bool isForGroups = false)
 /// <summary>The rarely needed state of a <see cref="Request"/>, such as that of a request that blocks or is split over several shards.</summary>
 internal sealed class OptionalRequestState
 {
-    /// <summary>Messages that must reach the client after the reply.</summary>
+    /// <summary>Push messages that are buffered until this request's reply has been sent to the client.</summary>
     public ByteBuffer? Pushes { get; set; }
 
     /// <summary>For a fan-out request: its part for each shard.</summary>
@@ -133,7 +133,7 @@ internal sealed class OptionalRequestState
 
     public Merging.CrossShardScanCursor? Cursor { get; set; }
 
-    /// <summary>For a request that is sent in several rounds: its progress.</summary>
+    /// <summary>The progress of a request that needs several round trips to the shards.</summary>
     public Searching.MultiRoundRequest? Rounds { get; set; }
 
     /// <summary>For one shard's part of a fan-out request: the bytes counted towards the client's memory.</summary>
@@ -152,6 +152,6 @@ internal sealed class OptionalRequestState
     /// <summary>The deadline of a blocking request; null until it is sent.</summary>
     public long? WaitsUntilMs { get; set; }
 
-    /// <summary>XREAD with the ids that its <c>$</c> meant when it was first sent; null if they are not known.</summary>
+    /// <summary>A copy of the XREAD request in which each <c>$</c> is replaced by the stream id that it stood for when the request was first sent; null if those ids are not known.</summary>
     public OwnedArguments? Resolved { get; set; }
 }

@@ -11,10 +11,7 @@ namespace AkkaKv.Search.Aggregation;
 /// <param name="pipeline">The pipeline that produced the rows.</param>
 /// <param name="rows">The finished rows in reply order.</param>
 /// <param name="total">The number of results before any LIMIT.</param>
-/// <param name="isCounted">
-/// Whether Redis would know the total before replying to this pipeline. If not, Redis streams the rows and reports how many it has seen so far, which in RESP2
-/// is only the first row.
-/// </param>
+/// <param name="isCounted">Whether Redis would know the total number of results before it starts replying to this aggregation. If not, Redis streams the rows and reports as the total the number of rows seen so far, which in RESP2 is at most 1.</param>
 internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long total, bool isCounted)
 {
     private const int ValueUnits = 4;
@@ -123,7 +120,7 @@ internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long to
                 : throw ValueReader.Damaged();
         }
 
-        // Several names may share a column.
+        // Check the row's size as it is written: several output names may refer to the same column, whose value then counts once for each name.
         AggregateLimits.CheckRowBytes(bytes);
         return properties;
     }

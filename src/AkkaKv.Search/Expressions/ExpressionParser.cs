@@ -9,7 +9,7 @@ namespace AkkaKv.Search.Expressions;
 /// </summary>
 internal sealed class ExpressionParser
 {
-    /// <summary>The maximum length of one expression, and of all expressions of a request together, because they are parsed in one step.</summary>
+    /// <summary>The maximum length of one expression, and also of all expressions of a request together, because they are all parsed without yielding to other requests.</summary>
     public const int LengthMax = 64 * 1024;
 
     /// <summary>How deeply parentheses, calls, <c>!</c> and <c>^</c> may nest.</summary>
@@ -17,7 +17,7 @@ internal sealed class ExpressionParser
 
     private const int QuotedLengthMax = 32;
 
-    // Within a precedence level, an operator comes before any shorter one that it starts with.
+    // The operators of each precedence level. Within a level, a longer operator is listed before any operator that is its prefix.
     private static readonly (string Sign, Operator Operator)[][] Levels =
     [
         [("||", Operator.Or)],
@@ -52,7 +52,7 @@ internal sealed class ExpressionParser
     }
 
     /// <param name="text">The expression's text, with one character for each byte.</param>
-    /// <param name="columnOf">Returns the column of a property in the row, or throws.</param>
+    /// <param name="columnOf">Maps a property name to its column index in the row; throws if the property is unknown.</param>
     /// <param name="parameters">The query parameters that <c>$name</c> refers to.</param>
     public static Expression Parse(string text, Func<string, int> columnOf, IReadOnlyDictionary<string, byte[]>? parameters = null)
     {
@@ -84,7 +84,7 @@ internal sealed class ExpressionParser
         Expression first = Read(level + 1);
         List<(Operator, Expression)>? rest = null;
 
-        // Comparisons do not chain: the second one is left over, and so is a syntax error.
+        // Comparison operators cannot be chained. A second one is left unparsed, which then causes a syntax error.
         while ((rest is null || level != PrecedenceLevel.Comparison) && TryTakeOperator(level, out Operator sign))
         {
             (rest ??= []).Add((sign, level == PrecedenceLevel.Power ? ReadNested(PrecedenceLevel.Power) : Read(level + 1)));

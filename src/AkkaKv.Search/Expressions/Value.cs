@@ -5,7 +5,7 @@ namespace AkkaKv.Search.Expressions;
 /// <summary>The kinds of values, in the order in which SORTBY puts them. The numbers are also their tags in encoded rows.</summary>
 internal enum ValueKind : byte
 {
-    /// <summary>The row has no such property.</summary>
+    /// <summary>The value of a property that the aggregation row does not have.</summary>
     Missing,
     Null,
     Number,
@@ -42,7 +42,7 @@ internal readonly struct Value
 
     public bool IsNullOrMissing => Kind <= ValueKind.Null;
 
-    /// <summary>Whether FILTER keeps a row with this result.</summary>
+    /// <summary>Whether the value counts as true in a FILTER expression: a nonzero number, or a non-empty string or list.</summary>
     public bool IsTrue => Kind == ValueKind.Number ? Number != 0 : Length > 0;
 
     public static Value Of(double number) => new(ValueKind.Number, number);

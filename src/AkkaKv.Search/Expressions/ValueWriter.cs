@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace AkkaKv.Search.Expressions;
 
-/// <summary>Builds texts and encodes values, one piece after the other in a reused array. A finished piece stays valid until <see cref="Reset"/>.</summary>
+/// <summary>Writes strings and encoded values one after another into a reusable array. Each finished string or encoding stays valid until <see cref="Reset"/>.</summary>
 internal sealed class ValueWriter
 {
     private const int CapacityMin = 256;
@@ -41,7 +41,7 @@ internal sealed class ValueWriter
         Take(1)[0] = (byte)value.Kind;
         if (value.Kind == ValueKind.Number)
         {
-            // Adding zero turns -0 into 0.
+            // Adding 0.0 turns -0 into 0, so that both zeros get the same encoding.
             BinaryPrimitives.WriteDoubleBigEndian(Take(sizeof(double)), double.IsNaN(value.Number) ? double.NaN : value.Number + 0.0);
         }
         else if (!value.IsNullOrMissing)

@@ -5,13 +5,10 @@ using AkkaKv.Search.Indexes.Structures;
 
 namespace AkkaKv.Search.Matching;
 
-/// <summary>
-/// A superset of the documents that match a condition. Each candidate is tested, so a source may include extra, duplicate or stale ids. It only must not miss a
-/// document that stays unchanged.
-/// </summary>
+/// <summary>The candidate documents for a query condition: a superset of those that match. Each candidate is tested afterwards, so the set may include extra, duplicate or stale ids. It must include every matching document that does not change during the query.</summary>
 /// <param name="Count">The approximate number of candidate documents.</param>
-/// <param name="Documents">The candidates' document ids, with a <see cref="Pause"/> wherever a whole step found none.</param>
-/// <param name="IsEverything">Whether the candidates are all document ids, each once. No write can then make the source miss a document.</param>
+/// <param name="Documents">The candidates' document ids. A <see cref="Pause"/> value is inserted wherever a batch of search work found no candidate, so that the query can yield.</param>
+/// <param name="IsEverything">Whether the candidates are all documents of the index, each listed once. If so, concurrent writes cannot cause a document to be missed.</param>
 internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, bool IsEverything = false)
 {
     public const int Pause = -1;
@@ -26,7 +23,7 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
     public static CandidateSource Everything(DocumentTable documents) => new(documents.Count, ReadAll(documents), IsEverything: true);
 
     /// <param name="index">The inverted index that holds the terms' postings.</param>
-    /// <param name="terms">The term ids. A term's id stays valid as long as one of its documents is unchanged.</param>
+    /// <param name="terms">The ids of the search terms. A term's id stays valid as long as at least one document that contains the term is unchanged.</param>
     /// <param name="count">The sum of the terms' document counts.</param>
     /// <param name="meter">The meter that counts the query's work.</param>
     public static CandidateSource OfTerms(TermIndex index, IReadOnlyList<int> terms, long count, QueryWorkMeter meter) =>
@@ -49,7 +46,7 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
     /// <summary>Creates a candidate source from the documents that an incremental search reports.</summary>
     public static CandidateSource OfSearch(long count, Func<Action<int>, IEnumerable<WorkStep>> search) => new(count, ReadSearch(search));
 
-    /// <summary>The batch length for reading index entries: one more than expected, so that the same read detects their end.</summary>
+    /// <summary>The number of index entries to read per batch: one more than expected, up to a maximum, so that the same read also shows that no entries remain.</summary>
     private static int BatchLengthFor(long count) => (int)Math.Min(count + 1, BatchLengthMax);
 
     private static IEnumerable<int> ReadAll(DocumentTable documents)

@@ -11,7 +11,7 @@ public sealed record Query(QueryNode Filter, NearestClause? Nearest);
 /// <param name="Field">The vector field to search.</param>
 /// <param name="Count">The number of nearest documents wanted (k).</param>
 /// <param name="Vector">The query vector, <see cref="VectorField.VectorBytes"/> long.</param>
-/// <param name="DistanceName">The name under which results have their distance.</param>
+/// <param name="DistanceName">The name of the result field that holds each document's distance from the query vector.</param>
 /// <param name="EfRuntime">The query's EF_RUNTIME, which overrides the field's setting.</param>
 /// <param name="IsExact">HYBRID_POLICY ADHOC_BF: compare with every document that matches.</param>
 public sealed record NearestClause(VectorField Field, int Count, byte[] Vector, string DistanceName, int? EfRuntime, bool IsExact);

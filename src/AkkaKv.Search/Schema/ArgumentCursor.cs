@@ -4,7 +4,7 @@ using AkkaKv.Search.Documents;
 
 namespace AkkaKv.Search.Schema;
 
-/// <summary>Reads the options of a request from left to right. A value that is missing or wrong is refused in Redis's words.</summary>
+/// <summary>Reads a search command's arguments from left to right. A missing or invalid value is rejected with Redis's error text.</summary>
 internal sealed class ArgumentCursor(Arguments arguments, int position)
 {
     /// <summary>The index of the next argument.</summary>
@@ -13,7 +13,7 @@ internal sealed class ArgumentCursor(Arguments arguments, int position)
     /// <summary>How many arguments are left.</summary>
     public int Remaining => arguments.Count - Position;
 
-    /// <summary>The next argument, shortened for an error.</summary>
+    /// <summary>The next argument, truncated for quoting in an error message.</summary>
     public string Shown => SearchErrors.Show(arguments[Position]);
 
     /// <summary>The error for a bad value of <paramref name="option"/>.</summary>
@@ -79,7 +79,7 @@ internal sealed class ArgumentCursor(Arguments arguments, int position)
         return count <= Remaining ? count : throw Bad(option, "Expected an argument, but none provided");
     }
 
-    /// <summary>Reads a count and that many texts.</summary>
+    /// <summary>Reads a count argument, followed by that many string arguments.</summary>
     public string[] ReadTexts(string option, int max) => [.. Enumerable.Range(0, ReadCount(option, max)).Select(_ => ReadText(option))];
 
     /// <summary>Reads the value of LANGUAGE, which must be English.</summary>

@@ -125,7 +125,7 @@ public static class DefinitionParser
             throw new SearchException($"Schema is limited to {SchemaLimits.TextFieldsMax} TEXT fields");
         }
 
-        // The filter is compiled here only to be checked, so that an index can be made of every definition that parses.
+        // Compile the FILTER expression only to validate it, so that building an index never fails for a definition that was parsed successfully.
         IndexDefinition complete = index with { Fields = fields };
         DocumentFilter.Of(complete);
         return complete;

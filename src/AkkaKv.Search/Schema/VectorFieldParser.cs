@@ -50,7 +50,7 @@ internal static class VectorFieldParser
     {
         if (option is "INITIAL_CAP" or "BLOCK_SIZE")
         {
-            // These size hints are ignored: memory is allocated as vectors arrive.
+            // The INITIAL_CAP and BLOCK_SIZE hints are ignored, because memory is allocated as vectors arrive.
             cursor.ReadInteger(subject, 0, long.MaxValue);
             return field;
         }

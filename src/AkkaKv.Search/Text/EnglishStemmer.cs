@@ -12,7 +12,7 @@ internal ref struct EnglishStemmer
 
     private static readonly string[] FinalAfterStep1A = ["inning", "outing", "canning", "herring", "earring", "proceed", "exceed", "succeed"];
 
-    // In each table a suffix comes before the shorter ones that it ends with: only the longest that matches is considered.
+    // In each of the stemmer's rule tables, a suffix is listed before any shorter suffix that it ends with, because only the longest matching suffix applies.
     private static readonly (string Suffix, string Replacement)[] Step1BRules =
         [("eedly", "ee"), ("ingly", ""), ("edly", ""), ("eed", "ee"), ("ing", ""), ("ed", "")];
 
@@ -86,7 +86,7 @@ internal ref struct EnglishStemmer
         _word[.._length].Replace((byte)'Y', (byte)'y');
     }
 
-    // A y that acts as a consonant is written Y while the steps run.
+    // Computes the stemmer's regions R1 and R2. Also changes each y that acts as a consonant to Y for the duration of the stemming steps.
     private void MarkRegions()
     {
         if (_word[0] == '\'')
@@ -191,7 +191,7 @@ internal ref struct EnglishStemmer
         }
     }
 
-    // The position after the first consonant that follows a vowel.
+    // Finds the start of the stemmer's next region (R1 or R2): the position after the first consonant that follows a vowel, searching from <paramref name="start"/>.
     private readonly int RegionAfter(int start)
     {
         int end = start + 1;
@@ -263,7 +263,7 @@ internal ref struct EnglishStemmer
         return false;
     }
 
-    // Where the character before a position starts; negative if there is none.
+    // Returns the byte offset of the UTF-8 character that precedes a position in the word; negative if there is none.
     private readonly int Previous(int position)
     {
         do

@@ -34,7 +34,7 @@ public sealed record NodeStatus(
     long ReplicationOffset,
     int Priority)
 {
-    /// <summary>The replica could not execute everything that its master has: its data may differ, whatever its offset says.</summary>
+    /// <summary>Whether the replica failed to execute some of its master's commands, so that its data may differ from the master's even at the same replication offset.</summary>
     public bool MayDiffer { get; init; }
 
     /// <summary>The node's quorum member state; null if the shard has no quorum.</summary>

@@ -45,7 +45,7 @@ public static class SentinelCommands
         }
     }
 
-    /// <summary>Whether a subcommand concerns a master: SENTINEL MASTERS concerns all masters, and INFO-CACHE those that it names.</summary>
+    /// <summary>Whether a SENTINEL subcommand applies to the named master. MASTERS applies to all masters, INFO-CACHE only to those in its arguments.</summary>
     private static bool IsAsked(SentinelSubcommand row, SentinelArguments request, string name) =>
         row.Name is "masters" or "primaries" || request.From(2).Contains(name);
 

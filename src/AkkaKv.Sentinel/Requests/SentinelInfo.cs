@@ -44,7 +44,7 @@ public sealed record SentinelProcessStatistics(
     /// <summary>The sentinel's cluster id; see <see cref="Slots.ClusterIds"/>.</summary>
     public string ClusterId { get; init; } = "";
 
-    /// <summary>The release of this program.</summary>
+    /// <summary>The AkkaKv version of the sentinel.</summary>
     public string ProductVersion { get; init; } = "";
 
     /// <summary>The Redis version that the sentinel reports.</summary>

@@ -31,7 +31,7 @@ public static class SentinelPortCommandTable
     {
         // A subcommand with an optional last argument has a minimum arity, which Redis writes as a negative number.
         var arity = subcommand.LastWord is null ? subcommand.Arity : -subcommand.Arity;
-        // Subcommands that Redis lacks get a version later than any Redis release.
+        // For subcommands that exist only in AkkaKv, report a "since" version later than any Redis release.
         var since = subcommand.Since == "AkkaKv" ? "99.0.0" : subcommand.Since;
         var flags = subcommand.Name == "help" ? CommandFlags.Loading | CommandFlags.Stale : CommandFlags.Admin;
         return new CommandRow(subcommand.Name, arity, since, flags, NotOfAnEngine) { Summary = string.Join(' ', subcommand.Summary) };

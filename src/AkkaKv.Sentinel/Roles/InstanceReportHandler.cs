@@ -55,9 +55,7 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverStateM
         Apply(replica, InfoReport.From(status), monitor.Now);
     }
 
-    /// <summary>
-    /// Only a master asks for a lease, and it does so before it reports its role. The promotion and the lease's epoch then share one write to the disk.
-    /// </summary>
+    /// <summary>Treats a lease request from the replica being promoted as proof that it is now the master. The request arrives before the node reports its new role, so the sentinel can persist the promotion and the lease's epoch in one disk write.</summary>
     public void OnLeaseRequest(LeaseRequest request)
     {
         if (failover.Promoted is { } chosen && chosen.RunId == request.RunId && !monitor.InTilt)
@@ -66,21 +64,15 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverStateM
         }
     }
 
-    /// <summary>
-    /// A sentinel that lost its state knows only the configured master, which may be gone. The shard's other nodes list that master as a quorum member,
-    /// whichever node they replicate from.
-    /// </summary>
+    /// <summary>Whether a node belongs to the watched shard, as judged by a sentinel that has lost its state. That sentinel knows only the configured master, which may be gone, but the shard's nodes still list that master as a quorum member, whichever node they now replicate from.</summary>
     private bool IsOfForgottenShard(NodeStatus status) =>
         monitor is { ConfigEpoch: 0, MasterEpoch.Number: 0 } && status.Quorum is { Epoch: > 0 } && SharesQuorumWithMaster(status);
 
-    /// <summary>
-    /// A replica that was unknown during a failover still tries to reach a former master, and would never be pointed at the new one. It belongs here if its
-    /// quorum includes the master, or if it follows a watched node.
-    /// </summary>
+    /// <summary>Whether the node is a replica of this shard that missed a failover because the sentinels did not know it then. Such a replica keeps trying to reach a former master until it is reconfigured. It counts as part of the shard if its quorum includes the current master, or if it replicates from a watched node.</summary>
     private bool HasMissedFailover(NodeStatus status) => status is { Role: InstanceRole.Replica, MasterLinkUp: false, MasterAddress: { } followed }
         && (SharesQuorumWithMaster(status) || (!monitor.Master.IsDown && monitor.FindReplica(followed) is not null));
 
-    /// <summary>A member that was the master when the sentinels lost their state follows no node, so no master lists it as a replica.</summary>
+    /// <summary>Whether the node is a quorum member that was the master when the sentinels lost their state. Such a node replicates from no other node, so it cannot be discovered through a master's list of replicas.</summary>
     private bool IsFormerMaster(NodeStatus status) =>
         status is { Role: InstanceRole.Master, Quorum: { } report } && SharesQuorumWithMaster(status)
             && monitor.Master.Quorum?.Members.Contains(report.Name) == true;
@@ -88,7 +80,7 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverStateM
     private bool SharesQuorumWithMaster(NodeStatus status) =>
         status.Quorum is { } report && report.Members.Contains(report.Name) && report.Members.Contains(monitor.Master.Address.ToString());
 
-    /// <summary>A busy notice counts as a sign of life, until one operation has taken so long that the node must be stuck.</summary>
+    /// <summary>Treats a data node's report that it is busy as proof that the node is alive, unless a single operation has run so long that the node must be stuck.</summary>
     public void OnBusy(NodeBusyReported atWork)
     {
         foreach (var instance in monitor.Instances)
@@ -101,10 +93,7 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverStateM
         }
     }
 
-    /// <summary>
-    /// Applies the master's node timeout only when it changes, so that SENTINEL SET holds until then. It is not persisted, because the master reports it every
-    /// second.
-    /// </summary>
+    /// <summary>Applies the <c>cluster-node-timeout</c> that the master reports as down-after-milliseconds, but only when the reported value changes, so that a SENTINEL SET stays in effect until then. The value is not persisted, because the master reports it every second.</summary>
     private void TakeNodeTimeout(long timeoutMs)
     {
         if (timeoutMs <= 0 || timeoutMs == _nodeTimeoutMs)

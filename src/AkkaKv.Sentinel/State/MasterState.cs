@@ -34,12 +34,12 @@ public sealed record MasterState(
     /// </summary>
     public bool MayHaveForgotten { get; init; }
 
-    /// <summary>Another sentinel named the same master, or a failover chose it, so it is not a configuration mistake.</summary>
+    /// <summary>Whether the master's address is known not to be a configuration mistake, because another sentinel reported the same master or a failover chose it.</summary>
     public bool IsConfirmed { get; init; }
 
     /// <summary>The last master epoch granted in a shard with a quorum, and the master that got it; see <see cref="MasterEpoch"/>.</summary>
     public MasterEpoch MasterEpoch { get; init; } = MasterEpoch.None;
 
-    /// <summary>When this state was written, a node other than the master had an unexpired lease.</summary>
+    /// <summary>Whether a node other than the current master still had an unexpired lease when the sentinel saved this state.</summary>
     public bool HasPromisedElsewhere { get; init; }
 }

@@ -5,10 +5,7 @@ using AkkaKv.Node;
 
 namespace AkkaKv.Server.Backups;
 
-/// <summary>
-/// What a job prints: its result on standard output, its log and progress on standard error. With <c>--json</c>, progress and result are one object per line on
-/// standard output.
-/// </summary>
+/// <summary>Prints the output of a backup, restore or copy job: the result to standard output, and the log and progress to standard error. With <c>--json</c>, progress and result go to standard output as one JSON object per line.</summary>
 internal sealed class JobOutput(bool isJson) : ILog
 {
     private const string EraseLine = "\r\e[K";
@@ -17,7 +14,7 @@ internal sealed class JobOutput(bool isJson) : ILog
     private readonly bool _isTerminal = !isJson && !Console.IsErrorRedirected && Environment.GetEnvironmentVariable("TERM") != "dumb";
     private bool _showsProgress;
 
-    /// <summary>How often to call <see cref="Show"/>.</summary>
+    /// <summary>The interval in milliseconds at which the job should report its progress through <see cref="Show"/>.</summary>
     public long ProgressIntervalMs => isJson ? 1_000 : _isTerminal ? 250 : 5_000;
 
     public void Show(ProgressSample progress)
@@ -114,7 +111,7 @@ internal sealed class JobOutput(bool isJson) : ILog
 /// <summary>The result of a backup, restore or copy job, as text lines, JSON fields and an exit code.</summary>
 internal sealed record JobResult(IEnumerable<string> Lines, Func<JsonObject> Fields, int ExitCode = 0)
 {
-    /// <summary>Work that follows after the result is printed.</summary>
+    /// <summary>An action to run after the job's result has been printed.</summary>
     public Func<Task> Afterwards { get; init; } = () => Task.CompletedTask;
 
     public static JobResult Failed(int exitCode, string message) => new([message], () => [], exitCode);

@@ -10,7 +10,7 @@ internal sealed class ClusterDirectives(TranslatedSettings settings)
 
     private readonly Dictionary<string, RedisDirective> _lines = new(StringComparer.Ordinal);
 
-    /// <summary>Remembers a directive if it concerns the cluster.</summary>
+    /// <summary>Stores a redis.conf directive for later translation if it is a Redis Cluster directive.</summary>
     public void Note(RedisDirective directive)
     {
         if ((directive.Name.StartsWith("cluster-", StringComparison.Ordinal) || directive.Name == "tls-cluster") && directive.Words.Count == 1)

@@ -32,7 +32,7 @@ public sealed class RedisConfRewriter
 
     private readonly List<ReadOnlyMemory<byte>> _lines = [];
 
-    /// <summary>For each parameter, the indexes of its old lines that have not been replaced yet.</summary>
+    /// <summary>For each redis.conf parameter, the indexes of its lines in the old file that have not been replaced yet.</summary>
     private readonly Dictionary<string, Queue<int>> _places = [];
     private bool _isSigned;
 
@@ -53,7 +53,7 @@ public sealed class RedisConfRewriter
     }
 
     /// <summary>Returns the rewritten text of a redis.conf.</summary>
-    /// <param name="text">The old text, in any encoding that has ASCII in it; empty: there is no file yet.</param>
+    /// <param name="text">The file's current contents, in any ASCII-compatible encoding; empty if the file does not exist yet.</param>
     /// <param name="present">The current values, from <see cref="RedisConfValues.Of"/>. Those that the file lacks are appended in this order.</param>
     public static byte[] Rewrite(ReadOnlyMemory<byte> text, IEnumerable<RedisConfParameter> present)
     {

@@ -11,7 +11,7 @@ internal sealed record RoundMeasurement(
     public double ServerLoad => ProcessorMicroseconds * Rate / 1e6;
 }
 
-/// <summary>All rounds of one case on one server.</summary>
+/// <summary>The measurements from all rounds of one benchmark case on one server.</summary>
 internal sealed record ServerMeasurements(ComparedServer Server, List<RoundMeasurement> Rounds)
 {
     /// <summary>The processor load at which a server counts as saturated. Below it, the server has waited for requests.</summary>
@@ -23,7 +23,7 @@ internal sealed record ServerMeasurements(ComparedServer Server, List<RoundMeasu
     public double Median(Func<RoundMeasurement, double> figure) => Estimate.Of(Rounds.Select(figure)).Median;
 }
 
-/// <summary>One test at one pipeline depth, on all servers that took part.</summary>
+/// <summary>The results of one throughput test at one pipeline depth, for all servers that took part.</summary>
 internal sealed record ThroughputCaseResult(RateTest Test, int Pipeline, ServerMeasurements[] Series)
 {
     /// <summary>AkkaKv's rate divided by that of the fastest server in the given role; null if no such server took part.</summary>
@@ -32,10 +32,7 @@ internal sealed record ThroughputCaseResult(RateTest Test, int Pipeline, ServerM
     /// <summary>AkkaKv's processor time divided by that of the cheapest server in the given role.</summary>
     public Estimate? ProcessorOver(ComparedServerKind side) => CostOver(side, sample => sample.ProcessorMicroseconds);
 
-    /// <summary>
-    /// AkkaKv's cost divided by that of the cheapest server in the given role. The medians choose that server: the best of each round would count noise in its
-    /// favour.
-    /// </summary>
+    /// <summary>The ratio of AkkaKv's cost to the cost of the cheapest compared server of the given kind. That server is chosen once, by median cost, because picking the cheapest in each round would turn noise into an advantage for the other servers.</summary>
     public Estimate? CostOver(ComparedServerKind side, Func<RoundMeasurement, double> cost) => Over(On(side).MinBy(series => series.Median(cost)), cost);
 
     public IEnumerable<ServerMeasurements> On(ComparedServerKind side) => Series.Where(series => series.Server.Side == side);

@@ -12,7 +12,7 @@ internal abstract class VectorServer(ServerProcess server, float[][] queries) : 
     private const double RecallGoal = 0.95;
     private const int EfMax = 2000;
 
-    // Size of a warm-up collection, so that one-off allocations, mainly for optimising code, do not count as the memory of vectors.
+    // The number of vectors in a warm-up collection. It is built first, so that one-off allocations, mainly by the JIT compiler, are not counted as the memory used by vectors.
     private const int WarmUpCount = 3000;
 
     private int _ef;
@@ -79,7 +79,7 @@ internal abstract class VectorServer(ServerProcess server, float[][] queries) : 
     /// <summary>Builds a collection whose vectors are called <c>name:0</c> and so on, and returns how long it took until its graph was complete.</summary>
     protected abstract TimeSpan Fill(string name, float[][] vectors);
 
-    /// <summary>Writes a query of the collection "item".</summary>
+    /// <summary>Writes a nearest-neighbour query against the vector collection named "item".</summary>
     protected abstract void WriteQuery(RespRequest request, float[] query, int ef);
 
     protected void Ask(Action<RespRequest, float[]> write, Action<int, string>? read) =>
@@ -91,7 +91,7 @@ internal sealed class VectorSetServer(ServerProcess server, float[][] queries, s
 {
     public override string Command => "VSIM";
 
-    /// <summary>The names of the nearest vectors of each query.</summary>
+    /// <summary>Returns the names of the true nearest vectors for each query, found by an exact scan.</summary>
     public string[][] Scan()
     {
         List<string[]> truth = [];

@@ -6,9 +6,7 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>
-/// Three libraries use every command for JSON documents, filters and sketches, in both protocols. A command that one of them leaves out fails its test.
-/// </summary>
+/// <summary>Tests that three client libraries can run every JSON, Bloom filter, cuckoo filter and sketch command, in RESP2 and RESP3. A library's test fails if it leaves out any of these commands.</summary>
 public abstract class ModuleClientTests(ISharedServer server)
 {
     private static readonly string[] Families = ["json.", "bf.", "cf.", "cms.", "topk.", "tdigest."];
@@ -36,7 +34,7 @@ public abstract class ModuleClientTests(ISharedServer server)
     public Task Redis_py_uses_every_command(int resp) =>
         AssertUsesEveryCommandAsync(() => PythonScripts.RunAsync(PythonScripts.RedisPy, "redis_py_modules.py", server.Port, $"redis-py-{resp}", resp));
 
-    /// <summary>The ports of the nodes that execute the commands of clients.</summary>
+    /// <summary>Returns the ports of the masters, which are the nodes that execute the clients' commands.</summary>
     protected abstract Task<int[]> MasterPortsAsync();
 
     private async Task AssertUsesEveryCommandAsync(Func<Task> use)

@@ -7,7 +7,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
-/// <summary>What an orchestrator gives a node: a zone, a memory limit and secret files.</summary>
+/// <summary>Tests the settings that a container orchestrator passes to a node: a zone, a memory limit and secret files.</summary>
 public sealed class ContainerSettingsTests : IDisposable
 {
     private readonly TestDirectory _directory = new();

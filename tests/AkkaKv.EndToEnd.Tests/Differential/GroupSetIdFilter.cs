@@ -6,9 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// </summary>
 internal static class GroupSetIdFilter
 {
-    /// <summary>
-    /// The commands without each XGROUP SETID that repeats the position of the XCLAIM before it, and without a transaction around a single XCLAIM.
-    /// </summary>
+    /// <summary>Returns the commands with two things removed: each XGROUP SETID that only repeats the last-delivered id of the preceding XCLAIM, and each MULTI/EXEC pair around a single XCLAIM.</summary>
     public static List<Request> Without(List<Request> commands)
     {
         List<Request> kept = [];

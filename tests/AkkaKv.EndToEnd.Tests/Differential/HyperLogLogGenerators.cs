@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Draws commands on HyperLogLogs, and a few that damage their values.</summary>
+/// <summary>Generates random HyperLogLog commands, including a few that corrupt the stored values.</summary>
 internal static class HyperLogLogGenerators
 {
     private static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Harmless =
@@ -46,7 +46,7 @@ internal static class HyperLogLogGenerators
 
     private static byte[] Damaged => ArgumentPool.Bytes("damaged");
 
-    /// <summary>Whether the command targets the damaged HyperLogLog, and so must not be given an extra element.</summary>
+    /// <summary>Whether a generated command uses the deliberately corrupted HyperLogLog as its key. The test must not append an extra element to such a command.</summary>
     public static bool IsFragile(List<byte[]> arguments) => arguments.Count > 1 && arguments[1].AsSpan().SequenceEqual(Damaged);
 
     private static IEnumerable<byte[]> Elements(ArgumentPool pool, int most)

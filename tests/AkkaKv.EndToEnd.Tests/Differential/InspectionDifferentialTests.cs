@@ -9,9 +9,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <summary>Compares the newer commands that inspect a server and its clients, each with the Redis or Valkey server that supports it.</summary>
 public sealed partial class InspectionDifferentialTests
 {
-    /// <summary>
-    /// The commands that set up each of the other client connections. The connection at index n is named cn, and {n} in a request stands for its client id.
-    /// </summary>
+    /// <summary>The setup commands for each of the extra client connections that the tests inspect. Connection 0 is named c0, connection 1 c1, and so on; in a request, {0} stands for the client id of connection 0.</summary>
     private static readonly string[] Others =
     [
         "CLIENT SETINFO LIB-NAME one|CLIENT SETINFO LIB-VER 1.0|SELECT 2",
@@ -116,7 +114,7 @@ public sealed partial class InspectionDifferentialTests
     [GeneratedRegex(@"((?:-us|-ms|-all-slots|total-net-bytes)\W+(?:integer\W+)?)\d+")]
     private static partial Regex Measured();
 
-    /// <summary>A real server and our engine with the same connections.</summary>
+    /// <summary>A real reference server and an AkkaKv engine, each with the same set of client connections, for comparing their replies.</summary>
     private sealed class ServerPair : IDisposable
     {
         private readonly RealRedis _redis;
@@ -140,7 +138,7 @@ public sealed partial class InspectionDifferentialTests
                 _connections.Add((theirs, theirId, ours));
             }
 
-            // The connection that waited for the server's start may not be closed yet.
+            // Kill the connection that was used to wait for the reference server's startup, because the server may not have closed it yet.
             _connections[^1].Theirs.Ask("CLIENT", "KILL", "ID", $"{_connections[0].TheirId - 1}");
         }
 

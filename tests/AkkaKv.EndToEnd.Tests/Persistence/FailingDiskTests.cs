@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Persistence;
 
-/// <summary>The data files of a node on a disk whose write, fsync and rename fail.</summary>
+/// <summary>Tests how a node handles its data files when the disk's write, fsync and rename calls fail.</summary>
 public sealed class FailingDiskTests
 {
     private static readonly string[] AppendOnly = ["akkakv.persistence.appendonly=on", "akkakv.persistence.save="];
@@ -31,7 +31,7 @@ public sealed class FailingDiskTests
             Assert.NotEqual(old, File.ReadAllBytes(path));
         }
 
-        // A renamed file is not durable until its directory has been fsynced.
+        // SAVE must also fail if the directory cannot be fsynced, because the rename of the RDB file is not durable until then.
         disk.Fail("fsync", node.Folder);
         Assert.Contains("Input/output error", (await node.CallAsync("SAVE")).Text);
     }

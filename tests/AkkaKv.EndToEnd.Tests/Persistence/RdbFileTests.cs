@@ -112,7 +112,7 @@ public sealed class RdbFileTests
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=3600 1");
         await node.CallAsync("SET", "key", "value");
-        // A directory cannot be replaced by a file, whoever the user is.
+        // Make the save fail by putting a directory at the RDB file's path. Unlike file permissions, this also stops the root user.
         var path = Path.Combine(node.Folder, "dump.rdb");
         Directory.CreateDirectory(Path.Combine(path, "in the way"));
         await node.CallAsync("BGSAVE");

@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>What redis-cli does as a replica, with our node as the master.</summary>
+/// <summary>Tests the redis-cli modes that act as a replica, with an AkkaKv node as the master.</summary>
 public sealed class ReplicationToolsTests
 {
     private const string Library = "#!lua name=mine\nredis.register_function{function_name='answer', callback=function() return 42 end, flags={'no-writes'}}";

@@ -4,7 +4,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>A replica whose master sends what cannot be executed here, as a newer server does.</summary>
+/// <summary>Tests a replica whose master sends commands that the replica cannot execute, as a master of a newer version may.</summary>
 public sealed class UnknownCommandsTests
 {
     private const string EndMarker = "the end";
@@ -19,7 +19,7 @@ public sealed class UnknownCommandsTests
         await replica.CallAsync("REPLICAOF", "127.0.0.1", $"{master.Port}");
         await first;
 
-        // Later commands are still executed, as in Redis.
+        // As in Redis, the replica keeps executing the commands that follow the failed ones.
         await Eventually.TrueAsync("the command behind them", async () => (await replica.CallAsync("GET", "after")).Text == "done");
         Assert.Equal("3", await RespConnection.InfoAsync(replica.Port, "stats", "unexpected_error_replies"));
         Assert.Equal("1", await RespConnection.InfoAsync(replica.Port, "replication", "slave_data_may_differ"));

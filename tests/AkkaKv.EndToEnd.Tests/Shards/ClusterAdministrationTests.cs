@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary><c>akkakv cluster</c>, as an operator types it.</summary>
+/// <summary>Tests the <c>akkakv cluster</c> command by running it as an operator would.</summary>
 public sealed class ClusterAdministrationTests
 {
     [Fact]
@@ -32,7 +32,7 @@ public sealed class ClusterAdministrationTests
         await SaysAsync(0, "is a replica now", "drain", At(first));
         Assert.Equal("master", await RespConnection.InfoAsync(first + 1, "replication", "role"));
 
-        // Once its replica is gone, the second shard cannot keep working if its master stops.
+        // Kill the second shard's replica, so that draining its master has to move the slots away instead of failing over.
         await LocalCluster.KillAsync(second + 1);
         await Eventually.TrueAsync(
             "the replica is missed", async () => (await RespConnection.OnceAsync(second, "CLUSTER", "NODES")).Text.Contains("fail", StringComparison.Ordinal));

@@ -16,7 +16,7 @@ public sealed class SharedConnectionsTests(SharedShards shared)
         using RespConnection reader = await OpenSharingAsync("b");
         using RespConnection writer = await OpenSharingAsync("b");
 
-        // Other tests leave any type at this key, and move its slot.
+        // Overwrite the key and look up its current master, because other tests may have stored another type there or moved its slot.
         Assert.Equal("OK", (await writer.CallAsync("SET", "b", "1")).Text);
         int master = await MasterOfAsync("b");
         Assert.Equal("OK", (await RespConnection.OnceAsync(master, "CLIENT", "PAUSE", "60000", "WRITE")).Text);
@@ -132,7 +132,7 @@ public sealed class SharedConnectionsTests(SharedShards shared)
         Assert.StartsWith("NOPERM", (await second.CallAsync("GET", "b")).Text);
         Assert.Equal("OK", (await second.CallAsync("SET", "b", "2")).Text);
 
-        // A deleted user: none of its clients continues.
+        // After an ACL user is deleted, all of its clients are disconnected.
         await RespConnection.OnceAsync(router, "ACL", "DELUSER", "app");
         await Assert.ThrowsAnyAsync<IOException>(() => first.CallAsync("SET", "b", "3"));
         await Assert.ThrowsAnyAsync<IOException>(() => second.CallAsync("SET", "b", "3"));

@@ -1,9 +1,9 @@
 namespace AkkaKv.Proof.Fuzz;
 
-/// <summary>Seed inputs, in one folder per target: examples and past failures. The build copies them next to the program.</summary>
+/// <summary>The fuzzer's seed inputs, in one folder per fuzz target: examples, and inputs that have failed in the past. The build copies them next to the program.</summary>
 internal static class Corpus
 {
-    /// <summary>The inputs of one target, in an order that is always the same.</summary>
+    /// <summary>Loads the seed inputs of one fuzz target, in a deterministic order.</summary>
     public static IReadOnlyList<byte[]> Load(string target)
     {
         string folder = Path.Combine(AppContext.BaseDirectory, "Fuzz", "Corpus", target);

@@ -7,7 +7,7 @@ namespace AkkaKv.Proof.Fuzz;
 /// <param name="What">A description of the failure: the exception, or the amount of memory allocated.</param>
 internal sealed record FuzzFinding(byte[] Input, string What);
 
-/// <summary>Runs inputs through a target in this process. The supervising process detects hangs and crashes.</summary>
+/// <summary>Runs fuzz inputs through a fuzz target in this process. Hangs and crashes are detected by the supervising process.</summary>
 internal static class FuzzLoop
 {
     /// <summary>The most bytes that the code under test may allocate for one fuzz input. All inputs are small, so more indicates a defect.</summary>
@@ -22,7 +22,7 @@ internal static class FuzzLoop
     /// <param name="inputs">The source of fuzz inputs.</param>
     /// <param name="isOver">Called before each input with the number of inputs run so far; true ends the fuzzing.</param>
     /// <param name="map">The branch coverage, by which inputs that reach new branches are kept for further mutation; null to fuzz without coverage.</param>
-    /// <param name="announce">Gets each input before it is run, so that it is known if the process dies.</param>
+    /// <param name="announce">Called with each fuzz input before it runs, so that the input can be identified if it crashes the process.</param>
     public static (long Count, FuzzFinding? Finding) Run(
         IFuzzTarget target, FuzzInputs inputs, Func<long, bool> isOver, BranchCoverageMap? map = null, Action<byte[]>? announce = null)
     {

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace AkkaKv.Proof.Fuzz;
 
-/// <summary>Changes inputs in the ways that find defects in parsers.</summary>
+/// <summary>Mutates fuzz inputs in ways that are likely to expose parser bugs.</summary>
 internal static class Mutator
 {
     private const int LengthMax = 4096;

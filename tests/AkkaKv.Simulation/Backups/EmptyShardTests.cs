@@ -16,7 +16,7 @@ public sealed class EmptyShardTests(ITestOutputHelper output) : BackupTest(outpu
         Assert.Equal("OK", Ask(Router, "CONFIG", "SET", "import-mode", "yes"));
         Move(empty, source);
 
-        // A setting that is changed directly at a node is not replicated, which leaves the node in the same state as a restart would.
+        // Setting import-mode directly on the source node simulates the effect of restarting it, because a setting changed that way is not replicated.
         Assert.Equal("OK", Ask(mode == "no" ? source : Router, "CONFIG", "SET", "import-mode", mode));
         Move(source, empty);
 

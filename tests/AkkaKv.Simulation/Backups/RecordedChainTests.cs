@@ -18,7 +18,7 @@ public sealed class RecordedChainTests(ITestOutputHelper output) : RecorderTest(
         Follow();
         AwaitReply("1", master, "INCR", "counter");
 
-        // The write reaches the backup recorder between its CHECKPOINT MARK and the reply to its CHECKPOINT COMMIT.
+        // Time the next write to reach the backup recorder after the recorder has sent CHECKPOINT MARK, but before it gets the reply to CHECKPOINT COMMIT.
         AwaitPoint();
         World.Run(75);
         MoveObstacles.Block(World, [master], Replicas, Topology.DataPort, PacketFate.Dropped);

@@ -65,10 +65,7 @@ internal sealed class AcceptedLossChecker(ClusterSimulation world)
         }
     }
 
-    /// <summary>
-    /// Finds the shard's most up-to-date node. Null if the shard may come back without a loss, if one of its nodes is silent, or if none knows how old its data
-    /// are.
-    /// </summary>
+    /// <summary>Finds the shard's most up-to-date node. Returns null if the shard could still recover without data loss, if one of its nodes does not answer, or if no node knows how recent its own data are.</summary>
     private Host? FindBest(List<Host> shard)
     {
         var infos = shard.Select(node => (Node: node, Info: world.Monitoring.InfoOf(node))).ToList();

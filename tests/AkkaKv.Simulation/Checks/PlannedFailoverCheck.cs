@@ -7,9 +7,7 @@ using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>
-/// A master that hands its role over loses no acknowledged write, with a quorum or without, and no node needs a full resynchronisation afterwards.
-/// </summary>
+/// <summary>Checks that a planned failover loses no acknowledged write, with or without a quorum, and that no node needs a full resynchronisation afterwards.</summary>
 internal sealed class PlannedFailoverCheck(ClusterSimulation world, ConvergenceChecker convergence)
 {
     private const string Key = "planned-failover";
@@ -20,7 +18,7 @@ internal sealed class PlannedFailoverCheck(ClusterSimulation world, ConvergenceC
     private long _acknowledged;
     private bool _hasStopped;
 
-    /// <summary>Only with one master and no all-keys eviction is it certain which node has the key, and that the key stays.</summary>
+    /// <summary>The check needs a single master, so that it knows which node has its key, and no all-keys eviction, so that the key cannot be evicted.</summary>
     public static bool Fits(ClusterOptions options) => options is { Layout: Layout.OneMaster, Eviction: not EvictionPolicy.AllKeysLru };
 
     /// <summary>Makes the master of a healthy cluster hand over while a client increments a counter there.</summary>
@@ -37,14 +35,14 @@ internal sealed class PlannedFailoverCheck(ClusterSimulation world, ConvergenceC
             return;
         }
 
-        // A node whose last save has failed refuses writes as a master, and is replaced in turn.
+        // Skip the check if a node's last save has failed. As the new master, that node would refuse writes and cause a second failover.
         if (convergence.AskAll("INFO",
             "persistence").Values.Any(reply => new NodeInfo(reply?.Text ?? "", world.Queue.NowMs)["rdb_last_bgsave_status"] == "err"))
         {
             return;
         }
 
-        // The snapshots that a backup requests count as full resynchronisations, too.
+        // Watch the log to see whether a data node requested a full resynchronisation, because the counter of full resynchronisations also includes snapshots requested by a backup.
         var hasNodeAsked = false;
         world.Logged += (_, line) => hasNodeAsked |= world.DataHosts.Any(
             node => line.StartsWith($"Full resync requested by replica {node.Address}:", StringComparison.Ordinal));

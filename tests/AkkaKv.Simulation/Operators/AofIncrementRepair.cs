@@ -7,10 +7,7 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Operators;
 
-/// <summary>
-/// Truncates a damaged incremental AOF file at the offset that the node reports, as the manual tells operators to. Without <c>appendfsync always</c>, a power
-/// cut can leave a hole before the file's last block. A node cannot tell that from damage, and exits if it has no quorum.
-/// </summary>
+/// <summary>Truncates a damaged incremental AOF file at the offset that the node reports, as the manual tells operators to. Without <c>appendfsync always</c>, a power cut can leave unwritten disk blocks before the end of the file. A node cannot tell such a gap from corruption, and exits unless its shard uses a quorum.</summary>
 internal static partial class AofIncrementRepair
 {
     /// <summary>Repairs the nodes of a simulated cluster without a quorum. Returns whether any needed it.</summary>

@@ -28,7 +28,7 @@ public sealed class RouterStopTests(ITestOutputHelper output) : ScriptedTest(out
 
         World.Run(50);
 
-        // Hold up the data nodes, so that every client has writes in flight when the router gets the signal.
+        // Pause the data nodes, so that every client has writes in flight when the router gets SIGTERM.
         Host[] nodes = [.. World.DataHosts];
         Pause(nodes);
         World.Run(20);

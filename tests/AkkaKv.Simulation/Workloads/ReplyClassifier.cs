@@ -14,9 +14,7 @@ internal static class ReplyClassifier
         ["TRYAGAIN ", "READONLY ", "NOREPLICAS ", "LOADING ", "MISCONF ", "CLUSTERDOWN ", "MASTERDOWN ", "OOM ", "BUSY ", "EXECABORT ", "UNBLOCKED force ",
             "NOSCRIPT ", NoFunction];
 
-    /// <summary>
-    /// Judges the replies to the commands of one request. An error that is not listed counts as the command's result, so its checker rejects it.
-    /// </summary>
+    /// <summary>Classifies a request's outcome from the replies to its commands. An error that is not a known refusal or unknown-outcome error is treated as the command's result, so that the workload's checker reports it.</summary>
     public static RequestOutcome Judge(Request request, RespValue?[] replies, bool isDirect)
     {
         var last = replies[^1];
@@ -49,7 +47,7 @@ internal static class ReplyClassifier
 
     public static bool IsError(RespValue? reply, string prefix) => reply is { IsError: true } && reply.Text.StartsWith(prefix, StringComparison.Ordinal);
 
-    /// <summary>Compares two replies to a command, without what may differ between nodes: the order in a hash table, and idle times.</summary>
+    /// <summary>Compares two replies to a command, ignoring what may differ between nodes: the order of set members and hash fields, and XPENDING's idle times.</summary>
     public static bool AreSame(string command, RespValue left, RespValue right) => command switch
     {
         _ when left.Kind != right.Kind || left.Items.Count != right.Items.Count => false,
@@ -83,7 +81,7 @@ internal static class ReplyClassifier
             return RequestOutcome.Executed;
         }
 
-        // A script keeps what it wrote before one of its commands was refused.
+        // A refusal inside a script leaves the outcome unknown, because the script's earlier writes are not rolled back.
         return reply.Text.Contains(" script: ", StringComparison.Ordinal) ? RequestOutcome.Unknown : RequestOutcome.Refused;
     }
 

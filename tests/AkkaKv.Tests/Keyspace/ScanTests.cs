@@ -114,7 +114,7 @@ public sealed class ScanTests : IDisposable
         var growing = true;
         var steps = ScanAll(() =>
         {
-            // Waves of other keys make the table grow and shrink several times during one scan; values of keys that stay change too.
+            // Add and remove batches of temporary keys, so that the hash table grows and shrinks several times during one scan. Also change the values of the permanent keys.
             if (random.Next(40) == 0)
             {
                 growing = !growing;

@@ -3,7 +3,7 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>When a data node of a cluster may act as a master.</summary>
+/// <summary>Tests the rules for when a data node in a cluster may act as a master.</summary>
 public sealed class RolePolicyTests
 {
     private static readonly MasterChanged Elsewhere = new("mymaster", "10.0.0.2", 6379, ConfigEpoch: 3);

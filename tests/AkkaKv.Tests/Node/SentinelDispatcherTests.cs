@@ -5,7 +5,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>Which thread runs a sentinel's actor.</summary>
+/// <summary>Tests on which thread the dispatcher runs a sentinel's actor.</summary>
 public sealed class SentinelDispatcherTests() : TestKit(ActorSystemConfiguration.Defaults)
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
@@ -16,7 +16,7 @@ public sealed class SentinelDispatcherTests() : TestKit(ActorSystemConfiguration
     {
         var actor = Sys.ActorOf(Props.Create(() => new ThreadReporterActor(TestActor)).WithDispatcher(ActorSystemConfiguration.SentinelDispatcher));
 
-        // The pool runs the actor until it has started.
+        // Retry until a heartbeat is handled on the sender's thread, because the actor runs on the thread pool until it has finished starting.
         await AwaitConditionAsync(
             async () =>
             {

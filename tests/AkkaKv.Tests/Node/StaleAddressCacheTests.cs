@@ -62,7 +62,7 @@ public sealed class StaleAddressCacheTests
         return addresses;
     }
 
-    /// <summary>No lookup counts as slow, so none is cached on a busy machine.</summary>
+    /// <summary>A clock that never advances, so that no DNS lookup is cached for being slow when the test machine is busy.</summary>
     private sealed class StoppedTime : TimeProvider
     {
         public override long GetTimestamp() => 1;

@@ -45,7 +45,7 @@ public sealed class UpstreamClientTests : IDisposable
         _replication.SetFsynced(fsynced);
         ReceiveSnapshot();
 
-        // The link continues before the keyspace has finished the message in which it adopts the snapshot.
+        // The replication link's actor resumes before the keyspace actor has finished handling the message that installs the snapshot.
         RunKeyspace();
         RunLink();
 
@@ -71,7 +71,7 @@ public sealed class UpstreamClientTests : IDisposable
         Assert.Single(_outside.ToKeyspace, message => message is MasterCommandBatch);
     }
 
-    /// <summary>Runs until the loaded snapshot is posted to the keyspace.</summary>
+    /// <summary>Runs the replication handshake and snapshot transfer, until the loaded snapshot has been posted to the keyspace actor.</summary>
     private void ReceiveSnapshot()
     {
         _replication.ReplicaOf("master", 6379);

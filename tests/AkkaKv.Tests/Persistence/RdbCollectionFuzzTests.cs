@@ -19,7 +19,7 @@ public sealed class RdbCollectionFuzzTests
             Read(Mutated(Samples[round % Samples.Length], random));
         }
 
-        // Declared lengths cause no allocation: the bound only covers the test's own copies, about the size of the input for each round.
+        // A length field in the input must not make the reader allocate memory. The limit allows only for the test's own copies, about the size of the input per round.
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 60_000L * 128 * 1024);
     }
 
@@ -54,7 +54,7 @@ public sealed class RdbCollectionFuzzTests
         return random.Next(8) == 0 ? bytes[..random.Next(9, bytes.Length)] : bytes;
     }
 
-    /// <summary>Any exception other than the one for damaged files fails the test. The sink reads all it is given, to the last byte.</summary>
+    /// <summary>Parses the bytes as an RDB file. Any exception other than the one for a corrupt file fails the test. The sink reads every byte of each value that it receives.</summary>
     private static void Read(byte[] bytes)
     {
         try

@@ -111,7 +111,7 @@ public sealed class RdbCollectionTests
         var reader = new RdbReader(new CountingSink());
         reader.Feed([.. "REDIS0010"u8, 1, .. Text("k"), 0x80, 0x7f, 0xff, 0xff, 0xff]);
 
-        // The runtime may allocate for itself on this thread while it compiles, but not each time.
+        // Take the lowest of three measurements, because the runtime's JIT compiler may allocate on this thread during some of them.
         Assert.InRange(Enumerable.Range(0, 3).Min(_ => CountAllocated()), 0, 4096);
 
         long CountAllocated()

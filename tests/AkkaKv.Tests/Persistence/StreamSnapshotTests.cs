@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Persistence;
 
-/// <summary>Large streams that are written node by node while they change.</summary>
+/// <summary>Tests snapshots of large streams, which are saved incrementally while the streams keep changing.</summary>
 public sealed class StreamSnapshotTests
 {
     private const int Entries = 5_000;

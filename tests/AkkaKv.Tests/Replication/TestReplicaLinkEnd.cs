@@ -30,7 +30,7 @@ internal sealed class TestReplicaLinkEnd
 
     public MasterLinkStatus View => _core.View();
 
-    /// <summary>The link's announcements, and the reasons why it went down.</summary>
+    /// <summary>The events that the replication link has reported, including the reasons why it went down.</summary>
     public List<string> Log { get; } = [];
 
     public bool Pump(long now, int pieceMax)

@@ -6,10 +6,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>
-/// CLUSTER FLUSHSLOT and TRIMSLOTS. A client can remove only keys that this shard serves; <see cref="ForeignSlotKeys"/> handles all others. From a master's
-/// stream or a file, the command removes all named slots, even on a node without shards.
-/// </summary>
+/// <summary>Implements CLUSTER FLUSHSLOT and TRIMSLOTS. A client can remove only keys in slots that this shard owns; <see cref="ForeignSlotKeys"/> handles the keys of other slots. When the command comes from the replication stream or a file, it removes the keys of all named slots, even on a node that is not sharded.</summary>
 internal static class SlotFlushCommands
 {
     private const int KeysPerCommand = 128;
@@ -45,7 +42,7 @@ internal static class SlotFlushCommands
         }
         else if (cluster is not null && (cluster.Holds(slot) || cluster.IsAwaited(slot, context.Engine.Server.TimestampNanoseconds / 1_000_000)))
         {
-            // A script that declared a key of another slot gets here without having waited for this slot's move.
+            // Refuse to flush a slot that is being moved. A command normally waits for the move, but not when it is called from a script that declared a key in a different slot.
             context.Reply.Error("TRYAGAIN This slot is changing its shard; nothing was executed"u8);
         }
         else
@@ -101,7 +98,7 @@ internal static class SlotFlushCommands
         return SlotArguments.ReadRanges(context, 3);
     }
 
-    /// <summary>Keys left behind by a slot move are hidden and already being removed. Any other key in another shard's slot may be the only copy.</summary>
+    /// <summary>Replies to a request to flush slots that another shard owns. Keys left behind by a slot move are already being removed, so the reply is OK. Any other key in those slots may be the only copy, so it causes an error.</summary>
     private static void AnswerForForeign(CommandContext context, ClusterState cluster, IEnumerable<int> slots)
     {
         ForeignSlotKeys foreign = context.Engine.ForeignKeys;
@@ -121,7 +118,7 @@ internal static class SlotFlushCommands
         }
     }
 
-    /// <summary>Keys are not indexed by slot, so this scans every database that may have keys in these slots.</summary>
+    /// <summary>Removes all keys in the given slot ranges. Keys are not indexed by slot, so this scans every database that may have such keys.</summary>
     private static void Remove(CommandContext context, List<SlotRange> ranges, bool inBackground, bool publishesEvents)
     {
         context.PropagateNothing();

@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 /// <summary>Looks up and validates HyperLogLog values, and reads their registers in either encoding.</summary>
 internal static class HyperLogLogValue
 {
-    /// <summary>The error for corrupt registers.</summary>
+    /// <summary>The error for a HyperLogLog whose registers are corrupt.</summary>
     public static ReadOnlySpan<byte> Damaged => "INVALIDOBJ Corrupted HLL object detected"u8;
 
     /// <summary>Looks up a key for reading; it may be missing. If it is not a HyperLogLog, writes the error and returns false.</summary>

@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// <summary>JSON.ARRAPPEND, JSON.ARRINSERT and JSON.ARRTRIM. They answer the new lengths.</summary>
 internal static class ArrayCommands
 {
-    /// <summary>How many moved array elements count as one step against the limit on a JSON command's work.</summary>
+    /// <summary>A JSON command is charged one unit of its work budget for this many array elements that it moves.</summary>
     private const int ElementsPerStep = 16;
 
     /// <summary>JSON.ARRAPPEND key path value….</summary>
@@ -66,10 +66,7 @@ internal static class ArrayCommands
     /// <summary>Clamps an index to a JSON array's bounds; 0 for an empty array. A negative index counts from the end.</summary>
     public static int Clamp(long index, int count) => (int)Math.Max(0, index < 0 ? index + count : Math.Min(index, count - 1));
 
-    /// <summary>
-    /// Opens the document and counts the arrays that the path selects. Their elements count against the work budget, since a path may select a long array many
-    /// times.
-    /// </summary>
+    /// <summary>Opens a JSON document for editing and counts the arrays that the path selects. Their elements are charged to the command's work budget, because a path may select the same long array many times.</summary>
     public static bool TryOpen(in JsonRequest request, ReadOnlySpan<byte> path, out JsonEditor editor, out int arrays)
     {
         arrays = 0;

@@ -4,16 +4,13 @@ using AkkaKv.Keyspace.Values.Json.Paths;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
-/// <summary>
-/// The commands that report one property of each match. A JSONPath gets an array, with null for a match of another type. A legacy path gets the property of its
-/// first match; without a match, the reply depends on the command.
-/// </summary>
+/// <summary>The JSON commands that report a property, such as the type or length, of each value that a path matches. For a JSONPath the reply is an array, with null for each match of the wrong type. For a legacy path it is the property of the first match; if nothing matches, the reply depends on the command.</summary>
 internal static class InspectionCommands
 {
-    /// <summary>How many visited bytes count as one step against the limit on a JSON command's work.</summary>
+    /// <summary>A JSON command is charged one unit of its work budget for this many bytes that it examines.</summary>
     private const int BytesPerStep = 8;
 
-    /// <summary>JSON.TYPE key [path]. RESP3 puts the reply into one more array.</summary>
+    /// <summary>JSON.TYPE key [path]. In RESP3, the reply is wrapped in an extra array.</summary>
     public static void Type(CommandContext context)
     {
         using var request = new JsonRequest(context);
@@ -247,6 +244,6 @@ internal static class InspectionCommands
 
     /// <param name="NoKey">The error for a JSONPath on a missing key; a legacy path gets null.</param>
     /// <param name="NoMatch">The error for a legacy JSON path that matches nothing. If no error is given, the reply is null.</param>
-    /// <param name="OtherKind">The error for a legacy path whose first match has another type.</param>
+    /// <param name="OtherKind">The error for a legacy JSON path whose first match is not of the type that the command expects.</param>
     private readonly record struct JsonInspectionErrors(string NoKey, string? NoMatch, string OtherKind);
 }

@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// <summary>JSON.MERGE key path patch, by RFC 7396. As in RedisJSON, a new document or member gets the patch as it is, with its nulls.</summary>
 internal static class MergeCommand
 {
-    /// <summary>The number of patch bytes that count as one step of the work budget, for each match after the first.</summary>
+    /// <summary>JSON.MERGE charges one unit of its work budget per this many bytes of the patch, for each path match after the first.</summary>
     private const int BytesPerStep = 16;
 
     public static void Run(CommandContext context)
@@ -36,7 +36,7 @@ internal static class MergeCommand
         SetCommand.Finish(request, action, "json.merge"u8);
     }
 
-    /// <summary>The matches are patched in path order, and one patch may move or remove a later match. So their locations are recorded by name.</summary>
+    /// <summary>Applies a merge patch to each match of a JSON path, in path order. Patching one match may move or remove a later one, so the matches' locations are recorded by member name instead of by position.</summary>
     private static bool TryMergeMatches(in JsonRequest request, JsonEditor editor, JsonValue patch)
     {
         long growth = JsonSetPlanner.GrowthOf(request, JsonSetAction.Change, patch);

@@ -72,7 +72,7 @@ internal static class MultiSetCommand
 
     private static int KeyOf(int triplet) => 1 + (triplet * Width);
 
-    /// <summary>Validates each triplet and records its locations. The workspace's positions mark where each triplet's locations end.</summary>
+    /// <summary>Validates each key-path-value triplet of JSON.MSET and records the locations that its path matches. The index at which each triplet's locations end is stored in <c>Workspace.Positions</c>.</summary>
     private static bool TryPlan(in JsonRequest request, Span<JsonValue> values, Span<long> actions, out long growth)
     {
         growth = 0;
@@ -91,7 +91,7 @@ internal static class MultiSetCommand
                 return false;
             }
 
-            // Redis skips a triplet that sets nothing and still replies OK, so its replication stream may contain one.
+            // A key-path-value triplet that sets nothing is an error, except in a replicated JSON.MSET: Redis skips such a triplet and replies OK, so its replication stream may contain one.
             if (action == JsonSetAction.None && !request.Path.IsRoot && !request.Context.IsReplicated)
             {
                 return request.Fail(JsonErrors.NoParent);
@@ -139,7 +139,7 @@ internal static class MultiSetCommand
         return true;
     }
 
-    /// <summary>Stores a value at the recorded locations that still exist. Returns false if none does.</summary>
+    /// <summary>Stores a JSON value at each previously matched location that still exists in the document. Returns false if nothing was stored.</summary>
     private static bool Apply(in JsonRequest request, JsonEditor editor, JsonSetAction action, JsonValue value, int first, int end)
     {
         JsonNamedLocations places = request.Workspace.NamedLocations;

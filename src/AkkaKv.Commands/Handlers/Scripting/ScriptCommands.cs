@@ -64,7 +64,7 @@ internal static class ScriptCommands
 
     public static void Kill(CommandContext context) => Kill(context, isEval: true);
 
-    /// <summary>Ends the running script, or the running function.</summary>
+    /// <summary>Implements SCRIPT KILL and FUNCTION KILL, which stop the running Lua script or function.</summary>
     public static void Kill(CommandContext context, bool isEval)
     {
         RunningScript running = context.Engine.Scripts.Running;

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>How commands store a sorted set that they have built.</summary>
+/// <summary>Helpers for commands that store a computed sorted set under a destination key.</summary>
 internal static class SortedSetResultStorage
 {
     // The most members in one propagated ZADD, which keeps each command small however large the result is.
@@ -39,7 +39,7 @@ internal static class SortedSetResultStorage
         context.Reply.Integer(count);
     }
 
-    /// <summary>Propagates what <see cref="StoreSortedSet"/> did as DEL and ZADD, for a command with an option that Redis 7.0 does not know.</summary>
+    /// <summary>Propagates the result of <see cref="StoreSortedSet"/> as DEL and ZADD commands. Used when the original command has an option that Redis 7.0 does not support.</summary>
     public static void PropagateStored(this CommandContext context, ReadOnlySpan<byte> key)
     {
         if (context.Changes == 0)
@@ -70,9 +70,7 @@ internal static class SortedSetResultStorage
         PropagateNegativeZeros(context, key, view);
     }
 
-    /// <summary>
-    /// The replica's sorted set starts compact, which turns the score -0 into 0. ZADD sees no change from 0 to -0, so these members get another score first.
-    /// </summary>
+    /// <summary>Propagates the members whose score is -0 a second time, because the replica's sorted set starts in the compact encoding, which turns -0 into 0. Each is first set to another score, because ZADD treats a change from 0 to -0 as no change.</summary>
     private static void PropagateNegativeZeros(CommandContext context, ReadOnlySpan<byte> key, SortedSetView view)
     {
         RankRange zeros = view.InRange(new ScoreRange(0, 0, WithoutMin: false, WithoutMax: false));

@@ -54,7 +54,7 @@ internal static class StreamLookup
         return consumer;
     }
 
-    /// <summary>Like <see cref="OpenConsumer"/>, but propagates a new consumer, because no delivery may follow to create it on replicas.</summary>
+    /// <summary>Like <see cref="OpenConsumer"/>, but also propagates the creation of a new consumer. Otherwise the replicas would not learn of a consumer that receives no entries.</summary>
     public static StreamConsumer OpenAndPropagateConsumer(
         this CommandContext context, in StreamEditor stream, StreamGroup group, ReadOnlySpan<byte> key, ReadOnlySpan<byte> name)
     {
@@ -67,7 +67,7 @@ internal static class StreamLookup
         return consumer;
     }
 
-    /// <summary>Finds the entry with this id.</summary>
+    /// <summary>Finds the stream entry with the given id.</summary>
     public static bool TryGetEntry(this StreamView stream, StreamId id, out StreamEntry entry)
     {
         StreamRange range = stream.Range(id, id);

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.VectorSets;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
 
-/// <summary>A copy of an element, taken when a search visited it.</summary>
+/// <summary>A copy of a vector set element, taken when a similarity search visited it.</summary>
 internal readonly record struct SimilarityMatchCopy(byte[] Name, float Distance, byte[] Attributes);
 
 /// <summary>
@@ -11,8 +11,7 @@ internal readonly record struct SimilarityMatchCopy(byte[] Name, float Distance,
 /// </summary>
 internal sealed class SimilarityResultCollector(int countMax, SimilarityOptions options) : IMatchCollector
 {
-    // Ordered by the complement of the rank, so that the farthest match is first. Both collections are preallocated, because growing them would make a step too
-    // slow.
+    // The matches are ordered by the bitwise complement of their rank, so that the farthest is dequeued first. The queue and the name set are preallocated, because resizing them would make one step of the incremental search too slow.
     private readonly PriorityQueue<SimilarityMatchCopy, long> _matches = new(countMax);
     private readonly HashSet<byte[]> _names = new(countMax, ByteKeyComparer.Instance);
 

@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Search.Shards;
 
-/// <summary>How a router asks a master for its share of FT.SEARCH or FT.AGGREGATE.</summary>
+/// <summary>The protocol by which a router asks each shard's master for its part of an FT.SEARCH or FT.AGGREGATE query.</summary>
 /// <remarks>
 /// <code>
 /// FT.SEARCH index @@shard stage fingerprint count input… FT.SEARCH index query…
@@ -17,9 +17,7 @@ public static class ShardQueryProtocol
     /// </summary>
     public const string Marker = "@@shard";
 
-    /// <summary>
-    /// The first stage of a sharded query, without inputs. The master returns text statistics if the query uses scores, and otherwise its partial result.
-    /// </summary>
+    /// <summary>The first stage of a search query over several shards; it needs no results from other shards. Each master returns its text statistics if the query uses scores, and otherwise its partial result.</summary>
     public const string Begin = "BEGIN";
 
     /// <summary>The scoring stage of a sharded query: the master gets the text statistics of all shards and returns its partial result.</summary>

@@ -14,7 +14,7 @@ public static class BloomAccess
     /// <summary>Opens an entry's Bloom filter for editing.</summary>
     public static BloomEditor EditBloom(this Database database, Entry entry) => new(database.LocationOf(entry));
 
-    /// <summary>Writes the header of an empty filter. <see cref="Measure"/> tells whether it is within the limits.</summary>
+    /// <summary>Writes the header of an empty Bloom filter. Call <see cref="Measure"/> to check that the filter is within the size limits.</summary>
     public static void WriteNewHeader(Span<byte> header, long capacity, double errorRate, int expansion, bool isScaling)
     {
         var options = BloomOptions.ExactSize | BloomOptions.WideHash | (isScaling ? BloomOptions.None : BloomOptions.NonScaling);
@@ -22,7 +22,7 @@ public static class BloomAccess
         MemoryMarshal.Write(header[BloomHeader.Length..], BloomLayer.For(capacity, isScaling ? errorRate / 2 : errorRate, options));
     }
 
-    /// <summary>Bytes of the bit arrays that a header describes; -1 if it is damaged or exceeds a limit.</summary>
+    /// <summary>Returns the total size in bytes of the bit arrays that a Bloom filter header describes; -1 if the header is corrupt or exceeds a limit.</summary>
     public static long Measure(ReadOnlySpan<byte> header) =>
         header.Length >= BloomHeader.Length && (header.Length - BloomHeader.Length) % BloomLayer.Length == 0
             ? MemoryMarshal.Read<BloomHeader>(header).Measure(LayersOf(header))

@@ -141,7 +141,7 @@ internal sealed unsafe class HashOperations : HashTableValueOperations, ICollect
 
         if (entry.IsCompact)
         {
-            // The buffer of a packed value may be longer than the listpack.
+            // Write only the listpack's own bytes, because the buffer that holds it may be longer.
             output.String(hash.Pack[..Listpack.TotalBytes(hash.Pack)]);
             return;
         }

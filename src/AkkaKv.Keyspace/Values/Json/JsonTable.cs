@@ -9,9 +9,7 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// </summary>
 internal unsafe struct JsonTable
 {
-    /// <summary>
-    /// Hashes member names. .NET seeds string hashes randomly in each process, so clients cannot choose names that collide. Only speed depends on it.
-    /// </summary>
+    /// <summary>Hashes the member names of JSON objects. Its seed comes from .NET's string hashing, which is randomized per process, so clients cannot choose names that collide. The seed affects only speed, never results.</summary>
     public static readonly KeyHasher NameHasher = new(
         ((ulong)(uint)"json".GetHashCode(StringComparison.Ordinal) << 32) | (uint)"name".GetHashCode(StringComparison.Ordinal));
 
@@ -24,7 +22,7 @@ internal unsafe struct JsonTable
     /// <summary>The number of rows that fit into the JSON table's block.</summary>
     public int Capacity;
 
-    /// <summary>Unused rows in front of the first, so that removing the first element of an array moves nothing.</summary>
+    /// <summary>The number of unused rows before the first row of a JSON table. They let an array's first element be removed without moving the others.</summary>
     public int Skipped;
 
     /// <summary>The number of slots in a JSON object's hash index, a power of two; 0 for an array.</summary>
@@ -43,7 +41,7 @@ internal unsafe struct JsonTable
     public static JsonTable Empty(bool hasNames, int capacity) =>
         new() { Capacity = capacity, IndexSlots = hasNames ? (int)BitOperations.RoundUpToPowerOf2((uint)(capacity + (capacity / 3) + 1)) : 0 };
 
-    /// <summary>The table of the large JSON array or object that a cell refers to.</summary>
+    /// <summary>Returns the table that stores a large JSON array or object, given the cell (the fixed-size encoded value) that points to it.</summary>
     public static JsonTable* Of(byte* cell) => (JsonTable*)JsonBinaryFormat.BlockOf(cell);
 
     /// <summary>The address of a JSON table row's first cell.</summary>
@@ -70,7 +68,7 @@ internal unsafe struct JsonTable
         return -1;
     }
 
-    /// <summary>Appends a row, for which there is room. The table takes over the blocks that its cells refer to.</summary>
+    /// <summary>Appends a row to a JSON table, which must have room for it. The table takes ownership of any memory that the row's values point to.</summary>
     public static void Append(JsonTable* table, byte* cells)
     {
         var row = Row(table, table->Rows);

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>The white space of JSON.GET's options. <c>default</c> is the compact form.</summary>
+/// <summary>The whitespace strings from JSON.GET's INDENT, NEWLINE and SPACE options. The <c>default</c> value gives compact output.</summary>
 public readonly ref struct JsonFormat(ReadOnlySpan<byte> indent, ReadOnlySpan<byte> newLine, ReadOnlySpan<byte> space)
 {
     /// <summary>The indentation string, written at the start of a line once per nesting level.</summary>
@@ -15,13 +15,10 @@ public readonly ref struct JsonFormat(ReadOnlySpan<byte> indent, ReadOnlySpan<by
     public ReadOnlySpan<byte> Space { get; } = space;
 }
 
-/// <summary>
-/// Writes JSON text without allocating: whole values, and arrays and objects around them. Reset it after each command: until then it holds the memory of a long
-/// text.
-/// </summary>
+/// <summary>Writes JSON text without allocating. It writes whole values, and can wrap them in arrays and objects. Reset the writer after each command, because until then it keeps the memory used for a long text.</summary>
 public sealed unsafe class JsonWriter
 {
-    /// <summary>Bytes of the longest text, which is the longest string of the protocol.</summary>
+    /// <summary>The maximum length of the JSON text in bytes, which is the maximum length of a RESP string.</summary>
     public const int LengthMax = Database.MaxLength;
 
     private readonly ScratchBuffer _text = new();
@@ -50,7 +47,7 @@ public sealed unsafe class JsonWriter
         IsTooLong = false;
     }
 
-    /// <summary>Writes a value: at the top, or after <see cref="BeginElement"/> or <see cref="BeginMember"/>.</summary>
+    /// <summary>Writes a JSON value, either as the top-level value or after <see cref="BeginElement"/> or <see cref="BeginMember"/>.</summary>
     public void Write(JsonValue value, in JsonFormat format = default)
     {
         if (IsTooLong)

@@ -6,7 +6,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>Implements the per-type operations for lists. A large list is saved and moved one node at a time.</summary>
+/// <summary>Implements the per-type operations for lists. A large list is saved and moved incrementally, one quicklist node at a time.</summary>
 internal sealed unsafe class ListOperations : TypeOperations, IIncrementalSaveOperations, ICollectionOperations
 {
     private const long WalkedFromNodes = 16;

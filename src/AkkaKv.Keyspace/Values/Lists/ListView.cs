@@ -35,7 +35,7 @@ public readonly unsafe ref struct ListView
 
     private ListRoot* Root => (ListRoot*)_block.ValueAddress;
 
-    /// <summary>The element at this index, from 0 on, or from -1 on backwards from the end. False if there is none.</summary>
+    /// <summary>Gets the list element at an index. Index 0 is the first element and -1 the last. Returns false if the index is out of range.</summary>
     public bool TryGet(long index, out Element element)
     {
         element = default;
@@ -104,7 +104,7 @@ public readonly unsafe ref struct ListView
         return new ListReverseEnumerator(node, node.Seek((int)first + 1), count);
     }
 
-    /// <summary>Finds the node that holds a list index, from the nearer end, and makes the index relative to that node.</summary>
+    /// <summary>Finds the quicklist node that holds the element at an index, searching from the nearer end of the list, and makes the index relative to that node.</summary>
     internal static ListNode FindNode(ListRoot* root, ref long index)
     {
         if (index <= root->Count / 2)

@@ -25,6 +25,6 @@ public static class SortedSetAccess
     public static void CreateSortedSet(this Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> pack) =>
         database.Create(key, DataType.ZSet, ValueLayout.Packed, pack);
 
-    /// <summary>Begins a sorted set not yet stored under a key.</summary>
+    /// <summary>Starts building a sorted set that is not yet stored under a key.</summary>
     public static SortedSetBuilder BuildSortedSet(this Database database) => new(database);
 }

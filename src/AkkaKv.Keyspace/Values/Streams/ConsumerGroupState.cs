@@ -10,16 +10,16 @@ namespace AkkaKv.Keyspace.Values.Streams;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ConsumerGroupState
 {
-    /// <summary>The last entry that was delivered to the group.</summary>
+    /// <summary>The id of the last stream entry that was delivered to the consumer group.</summary>
     public StreamId LastId;
 
     /// <summary>How many entries the group has read, or <see cref="StreamGroup.UnknownRead"/>.</summary>
     public long EntriesRead;
 
-    /// <summary>Deliveries not yet acknowledged, by id: a <see cref="PendingEntryState"/> each.</summary>
+    /// <summary>The consumer group's pending entries (delivered but not yet acknowledged), as a tree from entry id to <see cref="PendingEntryState"/>.</summary>
     public IdTreeRoot Pending;
 
-    /// <summary>The pending entries that no consumer has (XNACK), by <see cref="PendingEntryState.TimeKey"/>: in the order of their release.</summary>
+    /// <summary>The pending entries that XNACK has released and that therefore have no consumer. They are keyed by <see cref="PendingEntryState.TimeKey"/>, which sorts them in the order of their release.</summary>
     public IdTreeRoot Nacked;
 
     /// <summary>
@@ -36,7 +36,7 @@ internal unsafe struct ConsumerGroupState
     /// <summary>Bytes of heap memory that the consumer group takes, excluding its own hash table entry.</summary>
     public long Bytes;
 
-    /// <summary>Whether <see cref="ByTime"/> is kept: from the first XREADGROUP CLAIM on, so that other groups do not pay for it.</summary>
+    /// <summary>Whether the consumer group maintains the <see cref="ByTime"/> index. It does so from its first XREADGROUP with CLAIM onwards, so that groups that never use CLAIM avoid the cost.</summary>
     public bool IsOrderedByTime;
 
     public static ConsumerGroupState* Of(EntryBlock element) => (ConsumerGroupState*)element.ValueAddress;
@@ -167,7 +167,7 @@ internal unsafe struct ConsumerState
     }
 }
 
-/// <summary>A delivery that was not acknowledged, in a block of its own, to which the group and the consumer point.</summary>
+/// <summary>A pending entry of a consumer group: a stream entry that was delivered but not acknowledged. It is allocated separately, and both the group and the consumer point to it.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct PendingEntryState
 {
@@ -183,10 +183,10 @@ internal unsafe struct PendingEntryState
     /// <summary>How often the pending entry was delivered.</summary>
     public long Deliveries;
 
-    /// <summary>The block of the consumer that received the pending entry; null if XNACK has released the entry.</summary>
+    /// <summary>A pointer to the consumer that received the pending entry; null if XNACK has released the entry.</summary>
     public byte* Consumer;
 
-    /// <summary>The delivery's key in the group's time-ordered trees.</summary>
+    /// <summary>The pending entry's sort key in the consumer group's time-ordered indexes: its delivery time, then its serial number.</summary>
     public readonly StreamId TimeKey => new((ulong)Math.Max(DeliveredAtMs, 0), Serial);
 
     public static PendingEntryState* Create(NativeHeap heap)

@@ -11,7 +11,7 @@ namespace AkkaKv.Keyspace.Values.Streams;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct IdTreeNode
 {
-    /// <summary>How many ids fit into a tree node. Only the single leaf of a small tree has less room.</summary>
+    /// <summary>The maximum number of stream ids in a node of the id tree. Every node has this capacity, except in a small tree that consists of a single leaf.</summary>
     public const int MaxCapacity = 32;
 
     private const int FirstCapacity = 4;
@@ -24,7 +24,7 @@ internal unsafe struct IdTreeNode
     public ushort Count;
     public ushort Capacity;
 
-    /// <summary>The node's height in the tree: 0 for a leaf, otherwise one more than its children's.</summary>
+    /// <summary>The height of this node in the id tree: 0 for a leaf, otherwise one more than the height of its children.</summary>
     public byte Level;
 
     public byte SizeClass;
@@ -39,10 +39,10 @@ internal unsafe struct IdTreeNode
         return node;
     }
 
-    /// <summary>Makes the only leaf of a small tree.</summary>
+    /// <summary>Creates the first node of an id tree: a leaf with a small capacity.</summary>
     public static IdTreeNode* CreateFirst(NativeHeap heap) => Create(heap, 0, FirstCapacity);
 
-    /// <summary>Replaces the only leaf of a small tree with a larger one, and frees the old leaf.</summary>
+    /// <summary>Grows an id tree that consists of a single leaf: moves its ids to a leaf with more capacity, and frees the old leaf.</summary>
     public static IdTreeNode* Enlarge(IdTreeNode* leaf, NativeHeap heap)
     {
         Debug.Assert(leaf->Level == 0 && leaf->Capacity < MaxCapacity && leaf->Next == null && leaf->Previous == null);
@@ -58,7 +58,7 @@ internal unsafe struct IdTreeNode
 
     public static nint* Values(IdTreeNode* node) => (nint*)(Ids(node) + node->Capacity);
 
-    /// <summary>Counts the node's stream ids that are less than the given id.</summary>
+    /// <summary>Counts the stream ids in a node of the id tree that are less than the given id.</summary>
     public static int CountBelow(IdTreeNode* node, StreamId id)
     {
         var ids = Ids(node);
@@ -108,7 +108,7 @@ internal unsafe struct IdTreeNode
         node->Count++;
     }
 
-    /// <summary>Removes the stream id at an index from the node.</summary>
+    /// <summary>Removes the stream id at an index, and its value, from a node of the id tree.</summary>
     public static void Remove(IdTreeNode* node, int index)
     {
         var ids = Ids(node);
@@ -119,7 +119,7 @@ internal unsafe struct IdTreeNode
         node->Count--;
     }
 
-    /// <summary>Moves the last ids of a node, from an index on, to the end of another.</summary>
+    /// <summary>Moves the stream ids from an index onwards, with their values, from one node of the id tree to the end of another node.</summary>
     public static void Move(IdTreeNode* from, int index, IdTreeNode* to, int count)
     {
         Debug.Assert(index + count == from->Count && to->Count + count <= to->Capacity);

@@ -12,7 +12,7 @@ public static class StreamAccess
     /// <summary>Opens an entry's stream for editing.</summary>
     public static StreamEditor EditStream(this Database database, Entry entry) => new(database.LocationOf(entry));
 
-    /// <summary>Removes some expired idempotent ids. False if none were due.</summary>
+    /// <summary>Removes some of the expired ids that streams remember for idempotent XADD. Returns false if none had expired.</summary>
     public static bool ExpireIdempotentIds(this Database database, long nowMs)
     {
         var streams = database.Contents.ExpiringProducers;

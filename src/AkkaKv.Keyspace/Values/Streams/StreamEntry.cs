@@ -63,7 +63,7 @@ public readonly ref struct StreamEntry
     }
 }
 
-/// <summary>A field of an entry with its value.</summary>
+/// <summary>One field of a stream entry: its name and value.</summary>
 public readonly ref struct StreamField
 {
     internal StreamField(Element name, Element value)

@@ -31,7 +31,7 @@ public ref struct StreamRange
     /// <summary>The entry at the enumerator's position.</summary>
     public readonly StreamEntry Current => new(_node, _entry);
 
-    /// <summary>The node and the offsets of the stream entry at the enumerator's position.</summary>
+    /// <summary>The location of the enumerator's current stream entry: its listpack's position in the id tree, and its offsets within that listpack.</summary>
     internal readonly (IdTreeCursor Place, StreamNodeEntry Entry) Found => (_position, _entry);
 
     /// <summary>The enumerator itself, for foreach.</summary>
@@ -51,7 +51,7 @@ public ref struct StreamRange
             _entry = _node.EntryAt(_next);
             _next = _backwards ? _node.Before(_next) : _node.Behind(_entry);
 
-            // A deleted entry cannot end the range: after XSETID, lower ids may follow it.
+            // Skip a deleted stream entry before checking for the end of the range, because after XSETID it may be followed by entries with lower ids.
             if (_entry.IsDeleted)
             {
                 continue;

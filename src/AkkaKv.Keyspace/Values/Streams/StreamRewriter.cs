@@ -82,7 +82,7 @@ internal sealed class StreamRewriter(ICommandWriter commands) : IIncrementalComm
         commands.Argument(stream.EntriesAdded);
         commands.Argument("MAXDELETEDID"u8);
 
-        // XSETID can leave the last id below a deleted one, but every server rejects a command with such arguments.
+        // Cap MAXDELETEDID at the stream's last id. An earlier XSETID can have left the last id below a deleted id, but every server rejects an XSETID whose MAXDELETEDID exceeds its last id.
         WriteId(stream.MaxDeletedId > stream.LastId ? stream.LastId : stream.MaxDeletedId);
     }
 
@@ -110,7 +110,7 @@ internal sealed class StreamRewriter(ICommandWriter commands) : IIncrementalComm
                     Claim(key, delivery);
                 }
 
-                // A claim updates the consumer's last-seen time, so restore it.
+                // XCLAIM updates the consumer's last-seen time, so set that time back to its original value.
                 output.ConsumerSeen(key, _group, _consumer, _seenAtMs);
                 break;
             case StreamGroupPartKind.Nacked:

@@ -4,10 +4,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>
-/// Writes streams in Redis's forms: nodes as they are, the state, then each group with what is pending, and its consumers. Type 26 adds the consumers' active
-/// times and, at the end, the producers; type 27 also adds each group's nacked entries.
-/// </summary>
+/// <summary>Writes streams in Redis's RDB format: the listpacks unchanged, the metadata, and then each consumer group with its pending entries and consumers. RDB type 26 adds the consumers' active times and, at the end, the idempotent producers; type 27 also adds each group's entries released by XNACK.</summary>
 internal static class StreamSaver
 {
     private const int IdSize = 2 * sizeof(ulong);
@@ -48,7 +45,7 @@ internal static class StreamSaver
         output.Number((ulong)state.ProducerCount);
     }
 
-    /// <summary>Writes a producer with its ids, the oldest first.</summary>
+    /// <summary>Writes an idempotent XADD producer in RDB format, with its recorded ids from oldest to newest.</summary>
     public static void WriteProducer(IValueOutput output, StreamProducer producer)
     {
         output.String(producer.Name);
@@ -76,7 +73,7 @@ internal static class StreamSaver
         output.String(pack);
     }
 
-    /// <summary>Writes the stream's metadata, which comes between the nodes and the groups.</summary>
+    /// <summary>Writes a stream's metadata, which in the RDB format comes after the listpacks of entries and before the consumer groups.</summary>
     public static void WriteState(IValueOutput output, StreamView stream)
     {
         output.Number((ulong)stream.Length);

@@ -15,17 +15,14 @@ public static unsafe class VectorSetAccess
     /// <summary>Opens an entry's vector set for editing.</summary>
     public static VectorSetEditor EditVectorSet(this Database database, Entry entry) => new(database.LocationOf(entry));
 
-    /// <summary>Adds a new key with an empty set of a valid shape. The caller fills or removes it.</summary>
+    /// <summary>Adds a new key with an empty vector set, whose parameters must be valid. The caller must add elements or remove the key.</summary>
     public static VectorSetEditor CreateVectorSet(this Database database, ReadOnlySpan<byte> key, VectorSetParameters shape)
     {
         var root = shape.IsValid ? VectorSetRoot.Empty(shape) : throw new ArgumentOutOfRangeException(nameof(shape));
         return new VectorSetEditor(database.Create(key, DataType.VectorSet, ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(VectorSetRoot))));
     }
 
-    /// <summary>
-    /// Executes <c>VLOAD key element attributes record</c>, by which a set that is too large for RESTORE is moved. The first record creates the key.
-    /// False, and nothing changes, if the record is damaged or is not the next one for this set.
-    /// </summary>
+    /// <summary>Executes <c>VLOAD key element attributes record</c>, which transfers one element of a vector set that is too large for RESTORE. The first element creates the key. Returns false and changes nothing if the element's encoded record is corrupt or out of order.</summary>
     /// <param name="database">The database that holds the vector set.</param>
     /// <param name="key">The key of the vector set.</param>
     /// <param name="entry">The key's entry, which holds a vector set or does not exist.</param>

@@ -4,16 +4,14 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>
-/// Allocates and frees the memory blocks of a vector set. The caller updates <see cref="VectorSetRoot.Bytes"/>. The struct is a stateless handle to a root.
-/// </summary>
+/// <summary>Allocates and frees the native memory of a vector set. The caller updates <see cref="VectorSetRoot.Bytes"/>. This struct has no state of its own; it only points to the vector set's header and heap.</summary>
 internal readonly unsafe struct VectorSetAllocator(VectorSetRoot* root, NativeHeap heap)
 {
     public GraphEditor Graph => new(&root->Graph, heap);
 
     private OrderStatisticTree Names => new(&root->Names, heap);
 
-    /// <summary>Adds a new element name to the vector set for a node that is not yet part of the graph. If memory runs out, the node is freed.</summary>
+    /// <summary>Adds an element's name to the vector set, for an HNSW node that is not yet part of the graph. If memory runs out, the HNSW node is freed.</summary>
     public void AddName(GraphNode* node, ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes)
     {
         try
@@ -50,10 +48,7 @@ internal readonly unsafe struct VectorSetAllocator(VectorSetRoot* root, NativeHe
         Graph.Remove(node);
     }
 
-    /// <summary>
-    /// Completes a deep copy of a vector set: the root starts as a bytewise copy of <paramref name="source"/> and gets its own blocks. If memory runs out, the
-    /// copy is left without any blocks.
-    /// </summary>
+    /// <summary>Completes a deep copy of a vector set. The copy's header starts as a bytewise copy of <paramref name="source"/>, and this method gives it its own copy of the data. If memory runs out, everything allocated for the copy is freed.</summary>
     public void CopyFrom(VectorSetRoot* source)
     {
         root->Names = default;
@@ -70,7 +65,7 @@ internal readonly unsafe struct VectorSetAllocator(VectorSetRoot* root, NativeHe
         }
         catch (OutOfMemoryException)
         {
-            // Out of memory during the copy: some nodes still name the source set's elements as their owners.
+            // Memory ran out while the vector set was being copied. Some copied graph nodes still point to the source set's elements, so clear those pointers before freeing the copy.
             for (var id = 0; id < root->Graph.Count; id++)
             {
                 if (root->Graph.Nodes[id]->Owner == source->Graph.Nodes[id]->Owner)

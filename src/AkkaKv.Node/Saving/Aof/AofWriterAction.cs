@@ -12,7 +12,7 @@ internal abstract record AofWriterAction(long Offset)
     /// <summary>Continues the stream of commands in another append-only file.</summary>
     /// <param name="Offset">The stream offset at which the new file begins.</param>
     /// <param name="Open">Creates the new append-only file. If this function throws an I/O error, the old file stays in use.</param>
-    /// <param name="Done">Called on the writer's thread after the switch of files, with an error text or null.</param>
+    /// <param name="Done">Called on the AOF writer's thread after the attempt to switch to the new file, with an error message, or null on success.</param>
     internal sealed record SwitchAofFile(long Offset, Func<IAofFile> Open, Action<string?> Done) : AofWriterAction(Offset)
     {
         public override IAofFile Perform(IAofFile file)

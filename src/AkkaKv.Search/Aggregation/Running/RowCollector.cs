@@ -26,7 +26,7 @@ internal abstract class RowCollector
     /// <summary>Writes the collected rows or groups as the records of a shard's partial result.</summary>
     public abstract IEnumerable<WorkStep> Export(PartialAggregateWriter part);
 
-    /// <summary>Merges one record of a shard's partial result.</summary>
+    /// <summary>Merges one row or group from a shard's partial aggregation result into this collector.</summary>
     public abstract void Import(ref ValueReader record, bool isFirstOfPart);
 
     public abstract IEnumerable<WorkStep> Finish();

@@ -13,7 +13,7 @@ internal sealed unsafe class BranchCoverageMap
 
     private readonly byte* _taken = (byte*)NativeMemory.AllocZeroed(Size);
 
-    /// <summary>For each branch, a bit mask of the hit counts seen so far in a single input: 1, 2 to 3, 4 to 7, and so on.</summary>
+    /// <summary>For each branch, a bit mask of the hit count ranges (1, 2 to 3, 4 to 7, and so on) that individual fuzz inputs have reached so far.</summary>
     private readonly byte[] _seen = new byte[Size];
 
     private BranchCoverageMap()

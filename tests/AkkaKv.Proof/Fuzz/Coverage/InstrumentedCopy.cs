@@ -30,7 +30,7 @@ internal sealed class InstrumentedCopy : IDisposable
             Options.Value);
     }
 
-    /// <summary>The path that a file of this program has in the instrumented copy.</summary>
+    /// <summary>Maps the path of one of this program's files to its path in the copy that is instrumented for coverage.</summary>
     public string PathOf(string file) => Path.Combine(_directory.FullName, Path.GetFileName(file));
 
     /// <inheritdoc/>

@@ -3,13 +3,13 @@ using AkkaKv.Proof.Soak.Topology;
 
 namespace AkkaKv.Proof.Soak.Workloads;
 
-/// <summary>The clients of a run and their keys.</summary>
+/// <summary>Defines the clients of a soak test run and the keys that they use.</summary>
 internal sealed class WorkloadPlan(SoakTestCluster topology, int replicas)
 {
     /// <summary>The name of the client route through the router, on which write outages are measured.</summary>
     public const string RouterRoute = "router";
 
-    /// <summary>The prefix of keys that are deleted.</summary>
+    /// <summary>The prefix of the keys that the soak test's workloads delete.</summary>
     public const string DeletePrefix = "del:";
 
     /// <summary>Lists and sets whose additions may be lost when the master is replaced.</summary>
@@ -53,9 +53,9 @@ internal sealed class WorkloadPlan(SoakTestCluster topology, int replicas)
         return clients.Select((client, i) => new WorkloadClient(client.Route, client.Workload, history, paceMs, new Random((seed * 1000) + i)));
     }
 
-    /// <summary>The workloads that run on every route to the master.</summary>
+    /// <summary>The soak test workloads that run once for each way of reaching the master: through the router, or by asking the sentinels.</summary>
     /// <param name="route">The route by which the clients reach the master.</param>
-    /// <param name="replicas">How many replicas must have the elements before a scan.</param>
+    /// <param name="replicas">How many replicas must have a scan workload's elements before the workload scans for them.</param>
     public static IEnumerable<IWorkload> OfRoute(IServerLocator route, int replicas) =>
     [
         new CounterWorkload($"counter:{route.Name}"),

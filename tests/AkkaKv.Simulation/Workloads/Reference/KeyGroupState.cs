@@ -7,11 +7,11 @@ internal sealed record KeyState(byte[] Payload, long DeadlineMs)
 {
     public bool Equals(KeyState? other) => other is not null && DeadlineMs == other.DeadlineMs && Payload.AsSpan().SequenceEqual(other.Payload);
 
-    /// <summary>A DUMP payload ends with its checksum, which serves as the hash code.</summary>
+    /// <summary>Use the checksum at the end of the DUMP payload as the payload's hash code.</summary>
     public override int GetHashCode() => BitConverter.ToInt32(Payload.AsSpan(^sizeof(int))) ^ (int)DeadlineMs;
 }
 
-/// <summary>One state that a group of keys may be in.</summary>
+/// <summary>One possible state of a group of keys in the checker's reference model.</summary>
 /// <param name="Keys">What each key holds; null: it does not exist.</param>
 /// <param name="Applied">A bit for each write with an unknown outcome that has been executed, and so cannot be executed again.</param>
 internal sealed record KeyGroupState(KeyState?[] Keys, ulong Applied)

@@ -25,7 +25,7 @@ internal enum InjectedServerBug
     SpuriousEvent,
 }
 
-/// <summary>One real engine behind a network that delays, drops and disconnects. It also refuses requests, and hides outcomes, as a cluster may.</summary>
+/// <summary>A fake server made of one real command engine behind a simulated network that delays, drops and disconnects. Like a cluster, it sometimes refuses a request or leaves its outcome unknown.</summary>
 internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
 {
     public const long UnixStartMs = 1_800_000_000_000;
@@ -54,7 +54,7 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
     /// <summary>The probability of each kind of fault, for each request.</summary>
     public double FaultRate { get; set; }
 
-    /// <summary>How far the server's time of day is ahead.</summary>
+    /// <summary>How many milliseconds the fake server's wall clock is ahead of simulated time.</summary>
     public long SkewMs { get; set; }
 
     public long Requests { get; private set; }
@@ -78,7 +78,7 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
     public void Backup() =>
         _backup = [.. Run("KEYS", "*").Items.Select(key => (key.Bytes, Math.Max(0, Run("PEXPIRETIME", key.Text).Integer), Run("DUMP", key.Text).Bytes))];
 
-    /// <summary>Goes back to the backup, as silently as a failover to a replica that lags.</summary>
+    /// <summary>Rolls the data back to the last backup without publishing keyspace events, to simulate a failover to a lagging replica.</summary>
     public void Restore()
     {
         var (events, limit) = (Run("CONFIG", "GET", "notify-keyspace-events")[1].Text, Run("CONFIG", "GET", "maxmemory")[1].Text);

@@ -92,7 +92,7 @@ public sealed class VectorSetCommandTests : IDisposable
     [InlineData("VRANGE k - a", "ERR invalid end range format")]
     [InlineData("VRANGE k + -", "ERR '-' can only be used as first argument, '+' only as second")]
 
-    // Redis accepts the following requests.
+    // AkkaKv refuses the following requests, although Redis accepts them.
     [InlineData("VADD new VALUES 1 inf a", InvalidVector)]
     [InlineData("VADD new VALUES 1 1e39 a", InvalidVector)]
     [InlineData("VADD new FP32 \0\0\u00c0\u007f a", InvalidVector)]

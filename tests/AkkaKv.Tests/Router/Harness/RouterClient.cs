@@ -21,7 +21,7 @@ internal sealed class RouterClient(RouterSimulation world, FakeSocket socket)
         world.Settle();
     }
 
-    /// <summary>The whole replies that have come since the last call.</summary>
+    /// <summary>Returns, in short form, the complete replies that have arrived since the last call.</summary>
     public string Read() => string.Join('|', ReadValues().Select(ShortReply.Of));
 
     /// <summary>Like <see cref="Read"/>, but with the replies in full.</summary>

@@ -10,7 +10,7 @@ public abstract class RouterTest(int shards) : IDisposable
     private RouterSimulation? _world;
     private RouterClient? _client;
 
-    /// <summary>The router with its masters. A test may set its own before it first reads this property.</summary>
+    /// <summary>The simulated router and its masters. A test may assign a custom simulation before it first reads this property.</summary>
     private protected RouterSimulation World
     {
         get => _world ??= new RouterSimulation(shards);
@@ -28,7 +28,7 @@ public abstract class RouterTest(int shards) : IDisposable
     /// <summary>The first shard's master executes the pipeline, and none of its replies arrives.</summary>
     protected void SendUnanswered(string pipeline)
     {
-        // Opens the router's shared connections, so that a later transaction does not wait for the reply to its MULTI.
+        // First open the router's shared connections to the master, so that a later transaction is not delayed by waiting for the reply to its MULTI.
         Client.Ask("MULTI|EXEC");
         Client.Ask("GET b");
         Client.Ask("DEL b");

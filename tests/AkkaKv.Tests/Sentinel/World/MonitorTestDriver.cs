@@ -54,7 +54,7 @@ internal sealed class MonitorTestDriver
         return Feed(MonitorTimerElapsed.Instance);
     }
 
-    /// <summary>Lets time pass step by step, as a host does.</summary>
+    /// <summary>Advances the clock by a duration, firing the sentinel monitor's timer at each of its deadlines on the way.</summary>
     public MonitorTestDriver Pass(long durationMs)
     {
         var end = Now + durationMs;

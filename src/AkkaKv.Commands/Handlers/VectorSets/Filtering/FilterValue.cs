@@ -6,10 +6,10 @@ internal enum FilterValueKind
     Null,
     Number,
 
-    /// <summary>A string in the filter's text. As in Redis, its backslashes are part of it.</summary>
+    /// <summary>A string literal in a VSIM filter expression. As in Redis, its backslashes are kept as ordinary characters.</summary>
     LiteralText,
 
-    /// <summary>A string in the attributes, without escapes.</summary>
+    /// <summary>A string in a vector set element's JSON attributes that contains no escape sequences.</summary>
     PlainText,
 
     /// <summary>A string from a vector set element's attributes that contained escapes. Its unescaped text is in the filter evaluator's buffer.</summary>

@@ -3,10 +3,7 @@ using System.Text.Unicode;
 
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
-/// <summary>
-/// Parses the steps of a path into nodes; <see cref="FilterParser"/> parses the conditions. Blanks are allowed between tokens. Quoted names are unescaped in
-/// place.
-/// </summary>
+/// <summary>Parses the segments of a JSON path into syntax tree nodes; <see cref="FilterParser"/> parses the filter conditions. Whitespace is allowed between tokens. Quoted names are unescaped in place.</summary>
 internal ref struct PathParser(JsonPath path, Span<byte> text)
 {
     private const string ExpectedStep = "expected one of the following: <string>, '*'";
@@ -24,7 +21,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
 
     private int _filters;
 
-    /// <summary>Whether all steps so far are single names and indexes.</summary>
+    /// <summary>Whether each JSON path segment parsed so far is a single name or index, so that the path matches at most one value.</summary>
     public bool IsDefinite { get; private set; } = true;
 
     public readonly ReadOnlySpan<byte> Text => _text;
@@ -65,7 +62,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
         }
     }
 
-    /// <summary>Appends <paramref name="node"/> to a linked list of path nodes.</summary>
+    /// <summary>Appends <paramref name="node"/> to a linked list of nodes in the JSON path's syntax tree.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly void Append(ref int first, ref int last, int node)
     {
