@@ -97,7 +97,7 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
             throw RefersToItself(substitution);
         }
 
-        // Skip values that only refer to another one, so that later reads need not follow a long chain of references.
+        // If the resolved value is itself only a substitution, use what that resolves to, so that later reads need not follow a long chain of references.
         while (value is { Prior: null, Values: [HoconSubstitution { ResolvedValue: { } next }] })
         {
             value = next;
@@ -107,9 +107,7 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
         _unfinished.Remove(substitution);
     }
 
-    /// <summary>
-    /// Whether a value refers, directly or indirectly, to a matching substitution. The fields of objects do not count: they may refer to each other.
-    /// </summary>
+    /// <summary>Whether a HOCON value refers, directly or indirectly, to a substitution that satisfies the predicate. Object fields are not followed, because they are allowed to refer to each other.</summary>
     private static bool LeadsTo(HoconValue value, Predicate<HoconSubstitution> isIt)
     {
         var seen = new HashSet<HoconValue>();
@@ -212,7 +210,7 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
                     break;
             }
         }
-        // Also check the field's previous value: it applies if the substitutions found nothing, and an object merges with it.
+        // Also check the value that this HOCON field had before it was redefined. That value applies if the optional substitutions resolved to nothing, and is merged in if the new value is an object.
         if (value is { OnlyFoundNothing: true, Prior: { } hidden })
         {
             Check(hidden, via ?? First(value));

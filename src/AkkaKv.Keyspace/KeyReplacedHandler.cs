@@ -1,4 +1,4 @@
 namespace AkkaKv.Keyspace;
 
-/// <summary>Handles the replacement of a key's value of type <paramref name="before"/>. It must not change the store.</summary>
+/// <summary>Called when a key's value has been overwritten; <paramref name="before"/> is the old value's type. The handler must not modify the store.</summary>
 public delegate void KeyReplacedHandler(Database database, ReadOnlySpan<byte> key, DataType before);

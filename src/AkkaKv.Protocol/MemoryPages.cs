@@ -8,7 +8,7 @@ internal static class MemoryPages
     /// <summary>MADV_DONTNEED: the pages are zero when they are touched next.</summary>
     private const int DontNeed = 4;
 
-    /// <summary>Releases the whole pages inside a range, on Linux. The pages at its ends are shared with headers and neighbours, and stay.</summary>
+    /// <summary>On Linux, returns to the operating system the memory pages that lie entirely inside an address range. Partly covered pages at either end are kept, because they also hold object headers and neighbouring objects.</summary>
     public static void Release(long start, int length)
     {
         long page = Environment.SystemPageSize;

@@ -1,6 +1,6 @@
 namespace AkkaKv.Replication;
 
-/// <summary>An action that a <see cref="FailoverCoordinator"/> asks its host to perform, in order.</summary>
+/// <summary>An action that a <see cref="FailoverCoordinator"/> asks the data node to perform during a planned failover. Actions must be performed in the order given.</summary>
 public abstract record FailoverEffect
 {
     private FailoverEffect()
@@ -22,7 +22,7 @@ public abstract record FailoverEffect
     /// <summary>Become a replica of the target and ask it to take over (PSYNC … FAILOVER).</summary>
     public sealed record ReplicateFromFailoverTarget(string Host, int Port, TakeoverRequest Takeover) : FailoverEffect;
 
-    /// <summary>The target did not take over: become a master again.</summary>
+    /// <summary>Become a master again, because the replica chosen for the planned failover did not take over.</summary>
     public sealed record ResumeMasterRole : FailoverEffect
     {
         public static readonly ResumeMasterRole Instance = new();

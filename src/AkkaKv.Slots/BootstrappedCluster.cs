@@ -9,7 +9,7 @@ namespace AkkaKv.Slots;
 /// <param name="Nodes">The shard's nodes, the master first.</param>
 public sealed record BootstrappedShard(string Name, IReadOnlyList<SlotRange> Slots, IReadOnlyList<ShardNode> Nodes);
 
-/// <summary>A data node whose process is a sentinel, too.</summary>
+/// <summary>A data node that also runs a voting sentinel in the same process.</summary>
 /// <param name="Node">The data node that also runs a sentinel.</param>
 /// <param name="BusPort">The cluster port, on which the processes talk to each other.</param>
 public sealed record BootstrappedVoter(ShardNode Node, int BusPort)

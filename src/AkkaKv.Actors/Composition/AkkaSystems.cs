@@ -66,7 +66,7 @@ public sealed class AkkaSystems(Config akka, ILoggerFactory loggers) : IActorSys
     /// <inheritdoc/>
     public void Terminate(ActorSystem system, Action terminated) => _ = system.Terminate().ContinueWith(_ => terminated(), TaskScheduler.Default);
 
-    /// <summary>Only a seed node could start a second cluster, so only seed nodes record former members.</summary>
+    /// <summary>Only a seed node could start a second cluster by mistake, so only seed nodes keep a file of the cluster members that they have known.</summary>
     private static FormerMembers? FormerMembersOf(NodeSettings settings) =>
         settings.Cluster.Seeds.Contains(settings.Cluster.Reachable) ? new FormerMembers(SystemDisk.Instance, settings.StateDirectory) : null;
 

@@ -79,7 +79,7 @@ public sealed class NodeTransport : Transport
     /// <inheritdoc/>
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
-        // The subscriber is a callback and not an actor, because the association event must be handled before Akka.Remote writes on the new connection.
+        // Subscribe with a synchronous callback instead of an actor, because AssociatedEvent must be handled before Akka.Remote writes to the new connection.
         System.EventStream.Subscribe(new CallbackActorRef(System, associated => OnAssociated((AssociatedEvent)associated)), typeof(AssociatedEvent));
         var host = Config.GetString("hostname");
         var announced = (Host: Config.GetString("public-hostname", ""), Port: Config.GetInt("public-port"));
@@ -105,7 +105,7 @@ public sealed class NodeTransport : Transport
         }
         catch (Exception e) when (IsExpected(e))
         {
-            // Akka treats only this exception type as an expected connection failure.
+            // Wrap the error, because Akka treats only InvalidAssociationException as an expected connection failure.
             throw new InvalidAssociationException(
                 Explain(e), e is AuthenticationException ? new NodeRefusedException(RefusalReason.OtherAuthority, byThisSide: true, Explain(e)) : e);
         }
@@ -148,10 +148,7 @@ public sealed class NodeTransport : Transport
         _ => e.GetBaseException().Message,
     };
 
-    /// <summary>
-    /// A handshake can prove knowledge of only one secret, also in earlier releases, so trying the previous secret needs a second connection. Akka sees one
-    /// attempt, and does not temporarily block (gate) the address.
-    /// </summary>
+    /// <summary>Connects to a peer with the current cluster secret and, if that is refused, with the previous one. This takes a second connection, because a handshake (also in earlier releases) checks only one secret. Akka sees a single attempt, so it does not temporarily block (gate) the address.</summary>
     private async Task<Stream> CallWithEitherSecretAsync(Address remote, CancellationToken cancellation)
     {
         var secrets = _secret.Value.Accepted;
@@ -206,10 +203,7 @@ public sealed class NodeTransport : Transport
         return association;
     }
 
-    /// <summary>
-    /// Akka.Remote uses one outbound connection per node at a time. If it abandons an attempt, as when the node's former process is removed from the
-    /// membership, it neither reads nor closes that connection, while the other node writes all its messages there.
-    /// </summary>
+    /// <summary>Closes the other outbound connections to the same peer, because Akka.Remote uses only one at a time. When Akka abandons a connection attempt (for example when the peer's former process is removed from the cluster), it neither reads nor closes that connection, although the peer keeps sending all its messages on it.</summary>
     private void CloseOtherCalls(NodeAssociation call)
     {
         foreach (var other in ConnectionsTo(call.RemoteAddress).Where(other => other.IsOutbound && other != call))

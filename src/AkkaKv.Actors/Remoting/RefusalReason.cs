@@ -3,16 +3,16 @@ namespace AkkaKv.Actors.Remoting;
 /// <summary>Why a node refuses a connection. The numbers are sent between nodes and must never be reused.</summary>
 internal enum RefusalReason : byte
 {
-    /// <summary>The other side does not know the cluster's secret.</summary>
+    /// <summary>The peer node does not know the cluster's secret.</summary>
     OtherSecret = 1,
 
     /// <summary>The node that answered is not the one that the caller addressed.</summary>
     OtherAddress = 3,
 
-    /// <summary>The other side uses another version of the handshake.</summary>
+    /// <summary>The peer node uses a different version of the handshake protocol.</summary>
     OtherVersion = 6,
 
-    /// <summary>The other side's certificate is missing or not trusted.</summary>
+    /// <summary>The peer node's TLS certificate is missing or not trusted.</summary>
     OtherAuthority = 7,
 }
 

@@ -16,7 +16,7 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <param name="slotMap">The version of the slot map that the sentinel has accepted last. Called on the monitors' threads.</param>
 internal sealed class MonitorActors(IActorContext context, TlsContext? tls, TrafficCounters traffic, Func<long> slotMap) : IMonitorHost
 {
-    /// <summary>A monitor actor's mailbox, equal to the mailbox that <see cref="Start"/> returned for that actor.</summary>
+    /// <summary>Wraps a monitor actor as a mailbox. The result compares equal to the mailbox that <see cref="Start"/> returned for the same actor.</summary>
     public static IMailbox MailboxOf(IActorRef monitor) => new MonitorActorMailbox(monitor);
 
     /// <summary>The actor behind a mailbox that <see cref="Start"/> has returned.</summary>

@@ -10,7 +10,7 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
 {
     public const int ReadAheadBytes = 4 << 20;
 
-    /// <summary>The most stream bytes appended in one step, which keeps each step of the event loop short.</summary>
+    /// <summary>The most bytes of the replication stream that one call appends to the archive, so that the event loop is never blocked for long.</summary>
     private const int StepBytes = 256 << 10;
 
     private readonly ReplicationStreamScanner _scanner = new(start.Offset, start.Database);
@@ -22,15 +22,12 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
 
     public string ReplicationId => start.ReplicationId;
 
-    /// <summary>Whether the log has yet to reach a received checkpoint.</summary>
+    /// <summary>Whether a checkpoint is waiting because the replication stream has not yet been archived up to its offset.</summary>
     public bool IsBehind => _checkpoints.Count > 0;
 
     public bool CanAppend => _checkpoints.TryPeek(out var next) && (_scanned < _length || next.Offset <= _scanner.Offset);
 
-    /// <summary>
-    /// Whether to read more of the replication stream. Only a committed command or transaction may exceed the read-ahead limit, because it must be appended
-    /// whole.
-    /// </summary>
+    /// <summary>Whether to read more of the replication stream from the master. The read-ahead limit is exceeded only to complete a command or transaction that a checkpoint already covers, because it must be archived whole.</summary>
     public bool WantsInput => _length < ReadAheadBytes || (IsBehind && !CanAppend);
 
     public bool Awaits(Checkpoint checkpoint) => _checkpoints.Contains(checkpoint);
@@ -57,9 +54,7 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
         _length += bytes.Length;
     }
 
-    /// <summary>
-    /// Appends part of the stream towards the next checkpoint, and returns the checkpoint if it was reached. Requires <see cref="CanAppend"/>.
-    /// </summary>
+    /// <summary>Appends buffered replication stream to the archive's log, at most up to the next checkpoint. Returns that checkpoint if the log has reached it, otherwise null. Requires <see cref="CanAppend"/>.</summary>
     public Checkpoint? Append(BackupChainLogState log, IArchiveWriter writer)
     {
         var next = _checkpoints.Peek();

@@ -79,7 +79,7 @@ internal static class AclReplies
 
         AclUser user = access.Find(name)?.Clone() ?? access.Create(name);
 
-        // A deleted user that is created again starts with the passwords from its file. Otherwise any rule would look like a password change.
+        // If a deleted user that has a password file is created again, start with the passwords from that file. Otherwise any ACL SETUSER rule would look like a forbidden password change.
         access.Files.ApplyTo(user);
         List<string> rules = [];
         for (int i = 3; i < request.Count; i++)

@@ -16,10 +16,7 @@ public sealed class SlotMoveNotifier(ServerSettings settings)
     /// <summary>The first sequence number of failover notices. Slot moves use lower numbers.</summary>
     private const long FailoverNumberBase = 1L << 40;
 
-    /// <summary>
-    /// The minimum time between notices. Libraries refresh the whole topology on each one, so slots that move one by one, as with redis-cli, are reported in
-    /// batches.
-    /// </summary>
+    /// <summary>The minimum time between slot move notifications to clients. Client libraries refresh the whole topology on each one, so slots that are moved one by one, as redis-cli does, are reported in batches.</summary>
     private const long PauseMs = 1_000;
 
     private readonly HashSet<ClientSession> _listeners = [];
@@ -29,7 +26,7 @@ public sealed class SlotMoveNotifier(ServerSettings settings)
 
     private long _reportedAtMs;
 
-    /// <summary>The move whose start was reported to clients.</summary>
+    /// <summary>The slot move whose start has been announced to clients and whose end has not; null if there is none.</summary>
     private SlotMove? _announced;
 
     /// <summary>Turns slot move notices on or off for a client.</summary>
@@ -45,7 +42,7 @@ public sealed class SlotMoveNotifier(ServerSettings settings)
         }
     }
 
-    /// <summary>Sends the notices for a new slot map or a new master.</summary>
+    /// <summary>Notifies clients of slot moves or of this master's replacement, after the node has learned of a change in the cluster.</summary>
     internal void Learned(ClusterView before, ClusterState cluster, long nowMs)
     {
         if (_listeners.Count == 0 || !cluster.IsKnown || before is not { IsComplete: true, Map: { } old } || cluster.View is not { Map: { } map } view)
@@ -59,7 +56,7 @@ public sealed class SlotMoveNotifier(ServerSettings settings)
         if (view.Find(cluster.ShardName) is { } own && before.Find(cluster.ShardName)?.Master.Id == cluster.Self.Id && own.Master.Id != cluster.Self.Id
             && map.RangesOf(own.Name) is { Count: > 0 } all)
         {
-            // A failover does not change the map's version, and clients drop a notice with a repeated number.
+            // Derive the notification's sequence number from the shard's epoch, because a failover does not change the slot map's version, and clients ignore a number that they have already seen.
             NotifyMoved(cluster, FailoverNumberBase + (own.Epoch * KeySlot.Count) + map.IndexOf(own.Name), [(own.Master, all)]);
         }
     }
@@ -111,10 +108,7 @@ public sealed class SlotMoveNotifier(ServerSettings settings)
         }
     }
 
-    /// <summary>
-    /// Clients drop a slot move notice whose sequence number they have already seen, and two masters can report different moves under the same slot map
-    /// version.
-    /// </summary>
+    /// <summary>The sequence number of a slot move notification. It includes the first moved slot, because clients ignore a number that they have already seen, and two masters can report different moves under the same slot map version.</summary>
     private static long NumberOf(SlotMap map, IReadOnlyList<SlotRange> slots) => (map.Version * KeySlot.Count) + slots[0].First;
 
     private bool IsDue(long nowMs) => nowMs - _reportedAtMs >= PauseMs;
@@ -134,7 +128,7 @@ public sealed class SlotMoveNotifier(ServerSettings settings)
         }
     });
 
-    /// <summary>As in MOVED, an IPv6 address has no brackets: libraries would take them for a part of the host.</summary>
+    /// <summary>Formats a node's address as host:port. As in MOVED, an IPv6 address gets no brackets, because client libraries would take them as part of the host.</summary>
     private string EndpointOf(ShardNode node, ClusterView view)
     {
         string? host = view.Shards.FirstOrDefault(shard => shard.Has(node.Host, node.Port)) is { } own ? settings.PreferredEndpoint.HostOf(own, node) : null;

@@ -86,7 +86,7 @@ internal sealed class CommandPreconditions
             return Encoding.UTF8.GetBytes(master);
         }
 
-        // Any command may trigger eviction. Queueing in a transaction takes memory too.
+        // Enforce <c>maxmemory</c> before every command, evicting keys if needed. If memory is still short, refuse commands that may take more, which includes any command queued in a transaction.
         if (settings.MaxMemory > 0 && !_engine.MemoryLimit.Enforce(nowMs, session.Output.Length) && !fromMaster
             && ((any & CommandFlags.DenyOom) != 0 || (session.Transaction is not null && !row.Has(CommandFlags.NeverQueued)))
             && !ImportMarkerKeys.PassesMemoryLimit(session, row, request))
@@ -176,7 +176,7 @@ internal sealed class CommandPreconditions
             return ErrorText.Loading;
         }
 
-        // Redis counts a monitor as a kind of replica.
+        // Redis treats a MONITOR client as a kind of replica, so it may not access the keyspace either.
         if ((session.Kind == SessionKind.Replica || session.IsMonitor) && (any & (CommandFlags.Write | CommandFlags.ReadOnly | CommandFlags.MayReplicate)) != 0)
         {
             return "ERR Replica can't interact with the keyspace"u8;
@@ -200,7 +200,7 @@ internal sealed class CommandPreconditions
             return ErrorText.NotInTransaction;
         }
 
-        // For a user with all permissions, this comparison is the whole ACL check.
+        // Skip the ACL check for a user who has all permissions.
         if (session.Account is { HasAllPermissions: false } && !fromMaster)
         {
             AclDenial denial = _engine.CheckAccess(
@@ -229,10 +229,7 @@ internal sealed class CommandPreconditions
         row == _engine.ExecRow || row.Name is "wait" or "waitaof"
             || ((row.AllCategories & (AclCategories.Connection | AclCategories.Transaction)) == 0 && !row.Has(CommandFlags.SubscribedContext));
 
-    /// <summary>
-    /// The REDIRECT error for a client with CLIENT CAPA redirect; null if this server answers. During a failover commands wait instead, because it may be
-    /// aborted.
-    /// </summary>
+    /// <summary>The REDIRECT error that sends a client with CLIENT CAPA redirect to the master; null if this server handles the command. During a planned failover commands wait instead, because the failover may still be aborted.</summary>
     private string? MasterFor(ClientSession session, CommandFlags flags)
     {
         IReplicationControl replication = _engine.Replication;
@@ -264,7 +261,7 @@ internal sealed class CommandPreconditions
     public bool IsHeldBackByMigration(ClientSession session, CommandRow row, in Arguments request) =>
         session.Kind == SessionKind.Normal && MayChange(session, row, request) && _engine.MigratingKeys.HoldsBack(session, row, request);
 
-    /// <summary>Whether the command has to wait until it is decided which shard has the slots of its keys.</summary>
+    /// <summary>Whether the command must wait because its keys are in hash slots that are being moved and whose owner is not yet decided.</summary>
     public bool IsHeldBackByMove(ClientSession session, CommandRow row, in Arguments request) =>
         _engine.Cluster is { HoldsAny: true } cluster && session is { Kind: SessionKind.Normal, Import: null }
         && _slots.IsHeld(cluster, session, row, request, FlagsWithTransaction(session, row, request));
@@ -278,7 +275,7 @@ internal sealed class CommandPreconditions
             && (session.Transaction is null || row == _engine.ExecRow)
         && (session.IsFromFormerTerm ? row.MayRevealData : (FlagsWithTransaction(session, row, request) & CommandFlags.Write) != 0);
 
-    /// <summary>Whether the command is replicated to all nodes of the shard when sent through a router. A pause then delays it like a write.</summary>
+    /// <summary>Whether a command is replicated to all nodes of the shard when it is sent through a router. While writes are paused, such a command waits too.</summary>
     private bool IsForShard(CommandRow row) => _engine.ShardSettings.Has(row) || _engine.Scripts.Shared.Has(row);
 
     private bool MayChange(ClientSession session, CommandRow row, in Arguments request)

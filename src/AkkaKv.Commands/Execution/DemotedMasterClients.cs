@@ -26,13 +26,13 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
     private long _looksUntilMs;
     private long _lookedAtMs;
 
-    /// <summary>The client whose command is changing the role. It stays connected to get its reply.</summary>
+    /// <summary>The client whose command is changing this server's replication role. It is not disconnected, so that it gets its reply.</summary>
     public ClientSession? Ordering { get; set; }
 
     /// <summary>Checks whether the server's role has changed, and if it was demoted, disconnects its clients. Called outside of any command.</summary>
     public void CheckRole(long nowMs)
     {
-        // A failover in progress may still be aborted, leaving this node the master.
+        // Do not disconnect clients while a planned failover is in progress: it may still be aborted, leaving this node the master.
         if (engine.Replication.IsReplica && engine.Replication.IsFailingOver)
         {
             _handsOver = true;
@@ -64,7 +64,7 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
         Ordering = null;
     }
 
-    /// <summary>Disconnects clients that reconnected here before they learned of the new master. Otherwise they would stay, with every write refused.</summary>
+    /// <summary>Disconnects clients that reconnected to this demoted master before they learned of the new one. Otherwise they would stay connected and have every write refused.</summary>
     public void Cron(long nowMs)
     {
         engine.SuccessorForwarder.Cron(nowMs);
@@ -80,16 +80,11 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
         }
     }
 
-    /// <summary>
-    /// Whether a client needs no CLIENT KILL to learn the role: it connected after the promotion, is already being disconnected, or is redirected by MOVED.
-    /// </summary>
+    /// <summary>Whether a client will learn this server's new role without being disconnected by a sentinel's CLIENT KILL: it connected after the promotion, is already being disconnected, or is redirected by MOVED.</summary>
     public bool KnowsRole(ClientSession session) => session.IsFromFormerTerm || (engine.Cluster is not null && session.Kind == SessionKind.Normal)
         || session.Blocked is BlockedOnForwardedRequest || (_wasMaster && !engine.Replication.IsReplica && session.CreatedAtMs >= _changedAtMs);
 
-    /// <summary>
-    /// The time since which a client must have been silent to count as idle. A client must be idle at two consecutive checks, because after a process stall
-    /// every client seems idle although its request waits in the socket.
-    /// </summary>
+    /// <summary>Returns the cutoff time for idle clients: a client that has sent nothing since then counts as idle. The cutoff precedes the previous check, because right after a process stall every client seems idle although its request is waiting in the socket.</summary>
     private long TakeIdleLimit(long nowMs)
     {
         if (nowMs - _lookedAtMs < IdleMs / 2)
@@ -113,10 +108,7 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
         }
     }
 
-    /// <summary>
-    /// Keeps a client connected until it is idle, if possible, because closing at once could lose a request in flight. Requests held during the handover are
-    /// rerun, and so are forwarded to the new master.
-    /// </summary>
+    /// <summary>Tries to keep a client of the demoted master connected until the client is idle, because closing at once could lose a request in flight. Requests that were paused during the handover are run again, which forwards them to the new master.</summary>
     private bool TryKeep(ClientSession session)
     {
         if (engine.Cluster is null

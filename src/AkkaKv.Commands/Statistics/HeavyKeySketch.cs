@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Statistics;
 /// </remarks>
 internal sealed class HeavyKeySketch
 {
-    /// <summary>Longer key names are truncated to this length.</summary>
+    /// <summary>The maximum number of bytes of a key name that are stored for the statistics of the most expensive keys. Longer names are truncated.</summary>
     private const int NameBytesMax = 1024;
 
     private const int BucketBits = 8;
@@ -63,7 +63,7 @@ internal sealed class HeavyKeySketch
         (smallest.Hash, smallest.Sum, smallest.NameLength) = (hash, -smallest.Sum, length);
     }
 
-    /// <summary>The keys with the largest sums, largest first. Their names are valid until the next <see cref="Add"/>.</summary>
+    /// <summary>The keys with the largest estimated total cost, largest first. The returned key bytes are valid until the next <see cref="Add"/>.</summary>
     public List<(ReadOnlyMemory<byte> Key, long Sum)> Top(int count) =>
     [
         .. _counters.Where(counter => counter.Sum > 0).OrderByDescending(counter => counter.Sum).Take(count)

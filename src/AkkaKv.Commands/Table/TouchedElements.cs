@@ -12,7 +12,7 @@ public enum TouchedElements
     /// <summary>The command touches the element named by its last argument.</summary>
     NamedLast,
 
-    /// <summary>The command touches a random element of its key's value.</summary>
+    /// <summary>The command accesses a randomly chosen element of the collection at its key.</summary>
     Random,
 
     /// <summary>The command touches the lowest-scored element of a sorted set.</summary>

@@ -14,7 +14,7 @@ internal sealed class BroadcastPrefixes
     /// <summary>Whether invalidation messages are pending.</summary>
     public bool HasChanges { get; private set; }
 
-    /// <summary>Subscribes a connection to a prefix.</summary>
+    /// <summary>Subscribes a connection to invalidation messages for the keys with a prefix (CLIENT TRACKING BCAST).</summary>
     public void Add(ClientSession session, byte[] prefix)
     {
         if (!_audiences.TryGetValue(prefix, out PrefixSubscribers? audience))
@@ -25,7 +25,7 @@ internal sealed class BroadcastPrefixes
         audience.Sessions.Add(session);
     }
 
-    /// <summary>Unsubscribes a connection from a prefix.</summary>
+    /// <summary>Unsubscribes a connection from invalidation messages for the keys with a prefix (CLIENT TRACKING BCAST).</summary>
     public void Remove(ClientSession session, byte[] prefix)
     {
         if (_audiences.TryGetValue(prefix, out PrefixSubscribers? audience) && audience.Sessions.Remove(session) && audience.Sessions.Count == 0)

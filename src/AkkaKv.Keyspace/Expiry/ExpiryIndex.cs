@@ -35,10 +35,10 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     public long Bytes => _pages.Count == 0 ? 0
         : LargeBlock.CostOf((long)_firstPageCapacity * BytesPerEntry) + ((_pages.Count - 1L) * PagePool.PageSize);
 
-    /// <summary>When the next entry expires, Unix milliseconds; only if there is one.</summary>
+    /// <summary>The earliest expiry time in the expiry index, in Unix milliseconds. The index must not be empty.</summary>
     public long NextExpireAtMs => At(0)->ExpireAtMs;
 
-    /// <summary>Adds an entry, which has room for an expiry but none yet.</summary>
+    /// <summary>Adds a key's entry to the expiry index and sets its expiry time. The entry must have room for an expiry, and must not have one yet.</summary>
     public void Add(EntryBlock entry, long expireAtMs)
     {
         Debug.Assert(expireAtMs != Database.NoExpiry && entry.ExpireAtMs == Database.NoExpiry);
@@ -63,7 +63,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         Sift(entry.ExpiryPosition, new ExpiryHeapNode { ExpireAtMs = expireAtMs, Entry = entry });
     }
 
-    /// <summary>Removes an entry and takes its expiry away.</summary>
+    /// <summary>Removes a key's entry from the expiry index and clears its expiry time.</summary>
     public void Remove(EntryBlock entry)
     {
         AssertHas(entry);
@@ -79,10 +79,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         GiveBackRoom();
     }
 
-    /// <summary>
-    /// Defers an entry's expiry by sorting it in the index as if it never expired. The entry keeps its real expiry time; a deferred entry is recognized by the
-    /// mismatch between the two times.
-    /// </summary>
+    /// <summary>Postpones the expiration of a key by sorting it in the expiry index as if it never expired. The key's entry keeps its real expiry time, so a postponed key is recognized by the mismatch with the time in the index.</summary>
     public void Defer(EntryBlock entry)
     {
         AssertHas(entry);
@@ -95,10 +92,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         SiftDown(entry.ExpiryPosition, new ExpiryHeapNode { ExpireAtMs = long.MaxValue, Entry = entry });
     }
 
-    /// <summary>
-    /// Examines the next <paramref name="positions"/> entries of the expiry index, and sorts those whose expiry was deferred by their real expiry time again.
-    /// Returns false if no entry was deferred.
-    /// </summary>
+    /// <summary>Scans the next <paramref name="positions"/> entries of the expiry index, and makes keys whose expiration was postponed eligible to expire again. Returns false if no key's expiration was postponed.</summary>
     public bool ResumeSome(int positions)
     {
         if (_deferredCount == 0)
@@ -123,7 +117,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         return true;
     }
 
-    /// <summary>Replaces <paramref name="entry"/> with <paramref name="successor"/>, which must have room for an expiry.</summary>
+    /// <summary>Replaces <paramref name="entry"/> in the expiry index with <paramref name="successor"/>, which takes over the expiry time and must have been allocated with room for it.</summary>
     public void Replace(EntryBlock entry, EntryBlock successor)
     {
         AssertHas(entry);
@@ -297,7 +291,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
 
     private void GiveBackRoom()
     {
-        // Half a page of slack avoids repeated allocation and freeing when the count hovers around a page boundary.
+        // Free the expiry index's last page only when half of the page before it is empty too. This avoids repeated allocation and freeing when the entry count hovers around a page boundary.
         if (_pages.Count > 1 && Count < ((long)(_pages.Count - 1) << PageShift) - (EntriesPerPage / 2))
         {
             RemoveLastPage();

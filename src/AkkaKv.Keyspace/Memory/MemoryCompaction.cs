@@ -13,7 +13,7 @@ namespace AkkaKv.Keyspace.Memory;
 /// <remarks>Blocks that other blocks point to are not moved: list nodes, sorted set members, stream entries and overflow buckets.</remarks>
 internal sealed unsafe class MemoryCompaction(Database database)
 {
-    // A value with fewer elements is compacted together with its key; a larger one in separate steps.
+    // Memory compaction handles a collection with fewer elements than this in one go, together with its key. A larger collection is compacted incrementally.
     private const long MovedAtOnce = 256;
 
     private readonly Queue<byte[]> _largeValues = new();
@@ -30,7 +30,7 @@ internal sealed unsafe class MemoryCompaction(Database database)
     /// <summary>The number of blocks that compaction has examined and not moved.</summary>
     public long Kept { get; private set; }
 
-    /// <summary>Continues compaction for about <paramref name="budget"/> blocks. Returns true when one pass through the database is complete.</summary>
+    /// <summary>Continues memory compaction until about <paramref name="budget"/> allocations have been examined. Returns true when a pass through the database is complete.</summary>
     public bool Continue(ref int budget)
     {
         if (database.Contents != _contents || (_cursor == 0 && _largeValues.Count == 0))
@@ -162,7 +162,7 @@ internal sealed unsafe class MemoryCompaction(Database database)
     private static TreeRoot* ExpiriesOf(EntryBlock entry) =>
         entry.HasExpiringFields && entry.IsStructured ? &((ExpiringHashRoot*)entry.ValueAddress)->Expiries : null;
 
-    /// <summary>The hash table of a value's elements, if compaction may move them; otherwise null.</summary>
+    /// <summary>The hash table that holds a collection's elements, if memory compaction is allowed to move them; otherwise null.</summary>
     private static TableRoot* MovableElements(EntryBlock entry) => entry.IsStructured ? ValueTypes.StructureOf(entry).MovableElementsOf(entry) : null;
 
     private ref struct CompactionScanState

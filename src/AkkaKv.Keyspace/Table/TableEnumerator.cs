@@ -16,7 +16,7 @@ internal unsafe struct TableEnumerator
         _array = root->Main;
         _further = root->Target;
 
-        // Skip the buckets that a resize has moved: they are empty, and their segments may be freed.
+        // If the hash table is being resized, skip the old buckets that are already rehashed: they are empty, and their memory may have been freed.
         _index = root->MovedBuckets;
     }
 

@@ -11,16 +11,13 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
 {
     private const int FirstRoom = 4;
 
-    // Each layer has an eighth of the nodes of the one below.
+    // Each layer of the HNSW graph has about an eighth of the nodes of the layer below, because each level takes three more zero bits of the hash.
     private const int BitsPerLevel = 3;
 
     /// <summary>Derives a new graph node's level from the hash of the element or document that the node represents.</summary>
     public static int LevelOf(ulong hash) => Math.Min(BitOperations.TrailingZeroCount(hash) / BitsPerLevel, GraphRoot.LevelMax);
 
-    /// <summary>
-    /// Allocates a node that is not yet part of the graph; the caller writes its vector. Inserting it afterwards cannot run out of memory. A node from a file
-    /// may need room for more links than a new one gets.
-    /// </summary>
+    /// <summary>Allocates an HNSW graph node without adding it to the graph; the caller fills in its vector. Inserting the node later cannot run out of memory. The link counts reserve extra room for a node loaded from a file, which may have more links than a new node.</summary>
     public GraphNode* Allocate(int level, int baseLinks = 0, int upperLinks = 0)
     {
         MakeRoom();
@@ -50,24 +47,24 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         }
     }
 
-    /// <summary>Frees a node that is not part of the graph.</summary>
+    /// <summary>Frees an HNSW node that was never added to the graph or has been removed from it.</summary>
     public void Free(GraphNode* node) => heap.Free((byte*)node, node->SizeClass);
 
-    /// <summary>Makes a node from <see cref="Allocate"/> part of the graph, without links.</summary>
+    /// <summary>Adds a node created by <see cref="Allocate"/> to the HNSW graph, without linking it to any neighbours.</summary>
     public void Append(GraphNode* node)
     {
         Number(node);
         OfferAsEntry(node);
     }
 
-    /// <summary>Gives a node its id, so that it can be linked.</summary>
+    /// <summary>Assigns the next id to an HNSW graph node and registers it under that id, so that other nodes can link to it.</summary>
     public void Number(GraphNode* node)
     {
         node->Id = graph->Count++;
         graph->Nodes[node->Id] = node;
     }
 
-    /// <summary>Makes a node the graph's entry point if its level is the highest.</summary>
+    /// <summary>Makes a node the HNSW graph's entry point if there is none yet, or if its level is higher than the current entry point's.</summary>
     public void OfferAsEntry(GraphNode* node)
     {
         if (graph->Entry == null || node->Level > graph->Entry->Level)
@@ -93,12 +90,12 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         }
     }
 
-    /// <summary>Removes a node from the graph and frees it. The node with the highest id takes over the freed id.</summary>
+    /// <summary>Removes a node from the HNSW graph and frees it. The node with the highest id takes over the freed id.</summary>
     public void Remove(GraphNode* node)
     {
         WithdrawAsEntry(node);
 
-        // Unlink the node from the top layer first, so that the searches that find new links for its neighbours never descend through it.
+        // Unlink the node from the HNSW graph's layers top-down, so that the searches for its neighbours' replacement links never descend through it.
         for (int layer = node->Level; layer >= 0; layer--)
         {
             new LayerLinker(graph, layer).Unlink(node);
@@ -107,7 +104,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         RemoveUnlinked(node);
     }
 
-    /// <summary>Picks another entry point if this node, which is about to lose its links, is the current one.</summary>
+    /// <summary>If the given node is the HNSW graph's entry point, chooses another entry point. Call it before the node's links are removed.</summary>
     public void WithdrawAsEntry(GraphNode* node)
     {
         if (graph->Entry == node)

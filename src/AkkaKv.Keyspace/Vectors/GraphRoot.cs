@@ -16,13 +16,13 @@ internal unsafe struct GraphRoot
     /// <summary>The maximum level that a node of the HNSW graph can have, the same as in Redis.</summary>
     public const int LevelMax = 16;
 
-    /// <summary>The most links of a node in one layer. A removal takes time in proportion to the square of this.</summary>
+    /// <summary>The maximum number of links of an HNSW graph node in one layer. The time to remove a node grows with the square of this number.</summary>
     public const int LinksMax = 3 * EffectiveMMax;
 
     // The cap on the HNSW parameter M: more links cost memory and time without improving recall.
     private const int EffectiveMMax = 128;
 
-    /// <summary>The nodes by id. Ids have no gaps.</summary>
+    /// <summary>The nodes of the HNSW graph, indexed by id. The ids are consecutive.</summary>
     public GraphNode** Nodes;
 
     /// <summary>The graph's entry point, where searches start; null in an empty graph.</summary>
@@ -35,12 +35,12 @@ internal unsafe struct GraphRoot
 
     public int Count;
 
-    /// <summary>How many nodes fit <see cref="Nodes"/>.</summary>
+    /// <summary>The capacity of the <see cref="Nodes"/> array, in graph nodes.</summary>
     public int Room;
 
     public byte NodesSizeClass;
 
-    /// <summary>How many links a new node has room for in a layer.</summary>
+    /// <summary>The number of links to neighbours that a new HNSW graph node can hold in a layer.</summary>
     public readonly int RoomIn(int layer) => Math.Min(M, EffectiveMMax) * (layer == 0 ? 2 : 1);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -61,7 +61,7 @@ internal unsafe struct GraphRoot
         }
     }
 
-    /// <summary>Links two nodes that both have room and are not linked in the layer.</summary>
+    /// <summary>Links two HNSW graph nodes in a layer. Both must have room for another link, and must not be linked there yet.</summary>
     public static void Connect(GraphNode* left, GraphNode* right, int layer, float distance)
     {
         left->Links(layer).Add(right->Id, distance);

@@ -2,22 +2,19 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>Decides which nodes a search may return.</summary>
+/// <summary>Decides which nodes of an HNSW graph a vector search may return.</summary>
 internal unsafe interface INodeFilter
 {
     bool Accepts(GraphNode* node);
 }
 
-/// <summary>Accepts every node.</summary>
+/// <summary>A filter for HNSW graph searches that accepts every graph node.</summary>
 internal readonly unsafe struct AcceptAllNodesFilter : INodeFilter
 {
     public bool Accepts(GraphNode* node) => true;
 }
 
-/// <summary>
-/// Finds the nodes nearest to a query, which has the form of a node. Results are <see cref="GraphCandidate"/>s, the nearest first, and are valid until the
-/// thread's next search. A search writes nothing to the graph.
-/// </summary>
+/// <summary>Finds the nodes of an HNSW graph that are nearest to a query vector, which is passed as a graph node. Results are <see cref="GraphCandidate"/>s, nearest first, and are valid until the thread's next search. A search does not modify the graph.</summary>
 internal sealed unsafe class GraphSearch
 {
     [ThreadStatic]
@@ -36,10 +33,10 @@ internal sealed unsafe class GraphSearch
     /// <summary>The calling thread's reusable graph search state.</summary>
     public static GraphSearch Current => _current ??= new GraphSearch();
 
-    /// <summary>Whether the last graph search stopped early because it reached the limit on the number of nodes whose links it may follow.</summary>
+    /// <summary>Whether the last HNSW graph search stopped early because it had expanded the maximum number of nodes.</summary>
     public bool HasUsedUpEffort { get; private set; }
 
-    /// <summary>Encodes a vector as a node without links, which is valid until the next call.</summary>
+    /// <summary>Wraps a query vector in a temporary HNSW graph node without links. The node is valid until the next call.</summary>
     public GraphNode* QueryOf(VectorFormat format, ReadOnlySpan<float> vector)
     {
         if (_query.Length < sizeof(GraphNode) + format.Bytes)
@@ -52,15 +49,12 @@ internal sealed unsafe class GraphSearch
         return query;
     }
 
-    /// <summary>
-    /// Finds approximately the <paramref name="ef"/> nearest nodes that the filter accepts, following the links of at most <paramref name="effort"/> nodes of
-    /// layer 0.
-    /// </summary>
+    /// <summary>Finds approximately the <paramref name="ef"/> HNSW graph nodes nearest to the query that the filter accepts. At most <paramref name="effort"/> nodes of layer 0 are expanded.</summary>
     public ReadOnlySpan<long> Nearest<TFilter>(GraphRoot* graph, GraphNode* query, int ef, TFilter filter, long effort)
         where TFilter : struct, INodeFilter =>
         graph->Count <= Math.Min(ef, effort) ? Scan(graph, query, ef, filter) : InLayer(graph, query, Descend(graph, query, 0), 0, ef, filter, effort);
 
-    /// <summary>Finds exactly the <paramref name="count"/> nearest nodes that the filter accepts, by comparing all nodes.</summary>
+    /// <summary>Finds exactly the <paramref name="count"/> HNSW graph nodes nearest to the query that the filter accepts, by comparing the query with every node.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public ReadOnlySpan<long> Scan<TFilter>(GraphRoot* graph, GraphNode* query, int count, TFilter filter)
         where TFilter : struct, INodeFilter
@@ -79,9 +73,7 @@ internal sealed unsafe class GraphSearch
         return SortFound();
     }
 
-    /// <summary>
-    /// Walks greedily through the layers above <paramref name="layer"/>, and returns the node at which to enter it. The graph must not be empty.
-    /// </summary>
+    /// <summary>Descends greedily from the HNSW graph's entry point towards the query, and returns the node at which the search of <paramref name="layer"/> starts. The graph must not be empty.</summary>
     public GraphNode* Descend(GraphRoot* graph, GraphNode* query, int layer)
     {
         var node = graph->Entry;

@@ -2,9 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>The factors that restore a stored vector's magnitude.</summary>
+/// <summary>The scale factors needed to recover a vector's original magnitude from its normalized, quantized form.</summary>
 /// <param name="Norm">The length that the vector had before it was normalized.</param>
-/// <param name="Range">The magnitude that 127 stands for in <see cref="Quantization.Q8"/>; otherwise 0.</param>
+/// <param name="Range">With <see cref="Quantization.Q8"/>, the normalized component value that a stored 127 represents; otherwise 0.</param>
 internal readonly record struct VectorScale(float Norm, float Range);
 
 /// <summary>
@@ -12,7 +12,7 @@ internal readonly record struct VectorScale(float Norm, float Range);
 /// </summary>
 /// <param name="Dimensions">The number of components of each vector.</param>
 /// <param name="Quantization">How each vector component is stored.</param>
-/// <param name="Kernel">The component type and distance of a search index's vector field, which encodes its vectors itself; None for a vector set.</param>
+/// <param name="Kernel">For a search index's vector field, the component type and distance metric; such a field does its own vector encoding. None for a vector set.</param>
 internal readonly record struct VectorFormat(int Dimensions, Quantization Quantization, FloatDistanceKind Kernel = FloatDistanceKind.None)
 {
     /// <summary>The largest magnitude of a <see cref="Quantization.Q8"/> component.</summary>
@@ -56,7 +56,7 @@ internal readonly record struct VectorFormat(int Dimensions, Quantization Quanti
         return new VectorScale(norm, 0);
     }
 
-    /// <summary>Reconstructs the original vector, within quantization loss. Bits become 1 and -1.</summary>
+    /// <summary>Reconstructs the original vector from its stored form, apart from quantization error. With binary quantization each component becomes 1 or -1.</summary>
     public void Decode(ReadOnlySpan<byte> stored, VectorScale scale, Span<float> vector)
     {
         for (var index = 0; index < Dimensions; index++)

@@ -64,10 +64,10 @@ internal sealed class DataNodeStop(
 
     private bool MustWait(PrepareStop request)
     {
-        // End checkpoint holds, or the replies held for a backup would be lost when their connections close.
+        // Send the replies that are being held back for a backup's checkpoint. Otherwise they would be lost when the connections close.
         aof.Commits.EndCheckpoints();
 
-        // Wait until the successor has been promoted and has answered the last forwarded requests.
+        // During a handover, delay the shutdown until the new master has been promoted and has answered the last requests forwarded to it.
         if ((replication.IsFailingOver || engine.Events.AwaitsSuccessor) && context.MonotonicMs < (_handoverDeadline ??= context.MonotonicMs + HandoverMaxMs))
         {
             return true;
@@ -80,11 +80,11 @@ internal sealed class DataNodeStop(
             return true;
         }
 
-        // Until the AOF's base snapshot is complete, the next start would load older data.
+        // Unless the stop is forced, wait until the AOF's base snapshot is completely written. Otherwise the next start would load older data.
         return !request.IsForced && aof.IsWritingBase;
     }
 
-    /// <summary>Stops the node if possible. Returns why data would be lost if the process ended now, or null.</summary>
+    /// <summary>Stops the data node if possible. Returns the reason why exiting now would lose data, or null if exiting is safe.</summary>
     private string? Stop(PrepareStop request)
     {
         var signal = request.IsForced ? null : ShutdownOnSignal.Of(engine.Settings, request.IsInterrupt);

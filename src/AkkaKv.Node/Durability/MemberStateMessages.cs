@@ -15,9 +15,7 @@ internal sealed class MemberStateMessages(string shardName, string path)
             + "copy the backup into each, start them, "
         + $"and send a sentinel {AcceptLoss}.";
 
-    /// <summary>
-    /// The log line that describes the node's data at startup, or for <see cref="StartupDataState.Replaced"/> the reason why the node does not start.
-    /// </summary>
+    /// <summary>The startup log message that says whether the node still has all the writes that it confirmed. For <see cref="StartupDataState.Replaced"/>, the reason why the node refuses to start.</summary>
     public string Start(StartupDataState kind, long epoch, long offset) => kind switch
     {
         StartupDataState.FirstStart => "This node starts without data. It counts in the quorum once a master has admitted it.",
@@ -45,7 +43,7 @@ internal sealed class MemberStateMessages(string shardName, string path)
             + $"stop the node now and delete {path}: "
         + $"otherwise the node vouches for writes that it no longer has, and acknowledged writes can be lost.");
 
-    /// <summary>The warning about a quorum member that reports no lost writes, but is behind the offset that it had confirmed.</summary>
+    /// <summary>The warning for a quorum member whose offset is lower than one that it confirmed earlier, although it claims to have lost no writes.</summary>
     public static string Regressed(string member, long confirmed, long offset) => string.Create(
         CultureInfo.InvariantCulture,
         $"{member} had confirmed offset {confirmed}, and now has only {offset} although it claims to have lost nothing. "

@@ -18,7 +18,7 @@ internal sealed class WriteFence(IClock clock)
     private long _refusesFrom = long.MaxValue;
     private long _slotMapNeeded;
 
-    // A lease granted before the sentinels accepted a newer slot map stays valid until it expires, because a slot's new owner waits for that expiry.
+    // The expiry time of the last lease granted before the sentinels accepted a newer slot map. That lease stays valid, because the new owner of a slot waits for it to expire.
     private long _formerHeldUntil = long.MinValue;
     private long _formerSlotMapNeeded;
     private long _slotMapKnown;
@@ -48,10 +48,10 @@ internal sealed class WriteFence(IClock clock)
         }
     }
 
-    /// <summary>The quorum details of this master's lease; null if it has had no such lease in this term.</summary>
+    /// <summary>The part of this master's lease that concerns the shard's quorum, such as the epoch; null if no lease with that part has been granted in this term.</summary>
     public QuorumLease? Quorum => Volatile.Read(ref _quorum);
 
-    /// <summary>The version of the slot map by which the keyspace serves; 0: there are no shards.</summary>
+    /// <summary>The version of the slot map that this node currently uses to serve requests; 0 if the cluster has no shards.</summary>
     public long SlotMapKnown
     {
         get => Volatile.Read(ref _slotMapKnown);
@@ -65,10 +65,7 @@ internal sealed class WriteFence(IClock clock)
         set => Volatile.Write(ref _clusterId, value);
     }
 
-    /// <summary>
-    /// The master's lease and term, saved when the lease actor stops. After the node has rejoined the cluster, the new lease actor uses them to continue with
-    /// the same epoch.
-    /// </summary>
+    /// <summary>The master's lease and term, saved when the actor that renews the lease stops. After the node has rejoined the cluster, that actor's replacement uses them to continue with the same epoch.</summary>
     public (int Term, WriteLease? Lease) KeptLease { get; set; }
 
     /// <summary>How many sentinels currently grant the lease, for INFO.</summary>
@@ -83,13 +80,13 @@ internal sealed class WriteFence(IClock clock)
     /// <summary>Asks a sentinel to replace this master by a node with more data.</summary>
     public void RequestReplacement() => ReplacementRequested?.Invoke();
 
-    /// <summary>Notifies the keyspace that waiting writes may proceed, or are refused from now on.</summary>
+    /// <summary>Notifies the keyspace that the master's permission to write has changed: waiting writes can now either proceed or be refused.</summary>
     public void NotifyRightChanged() => RightChanged?.Invoke();
 
     /// <summary>Begins a new term after a role change. Any earlier lease is void from this moment on.</summary>
     /// <param name="runId">The run id of the node's process.</param>
     /// <param name="isMaster">Whether the node is now a master.</param>
-    /// <param name="epoch">With a quorum, an epoch that no earlier master has had, as far as this node knows; 0 without a quorum.</param>
+    /// <param name="epoch">If the shard uses a quorum, an epoch that no earlier master has had, as far as this node knows; otherwise 0.</param>
     public void BeginTerm(string runId, bool isMaster, long epoch)
     {
         lock (_gate)
@@ -120,7 +117,7 @@ internal sealed class WriteFence(IClock clock)
                 Volatile.Write(ref _formerHeldUntil, _heldUntil);
             }
 
-            // The quorum lease is written first, so that a thread that sees the new expiry time also sees the lease's epoch.
+            // Store the quorum part of the lease, which has the epoch, before the expiry time, so that a thread that sees the new expiry time also sees that epoch.
             if (quorum != _quorum)
             {
                 Volatile.Write(ref _quorum, quorum);

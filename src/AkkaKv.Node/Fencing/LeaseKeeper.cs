@@ -29,7 +29,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
         Ask();
     }
 
-    /// <summary>Stores the lease for the lease keeper that starts after the node has rejoined the cluster.</summary>
+    /// <summary>Saves the master's current lease, so that lease renewal can continue with it after the node has rejoined the cluster.</summary>
     public void Stop() => fence.KeptLease = (_term, _lease);
 
     /// <summary>Called when another sentinel becomes reachable: asks for the lease soon.</summary>
@@ -81,7 +81,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
         lease.OnGrant(grant, Now);
         Publish(lease);
 
-        // The reply may require asking the sentinels again at once.
+        // The sentinel's reply may have moved the next lease request earlier; if so, reschedule it.
         if (lease.NextDeadline < due)
         {
             ScheduleNext(lease);

@@ -18,7 +18,7 @@ public enum HealthLevel
 /// <summary>A problem's effect on the health level. The numbers match <see cref="HealthLevel"/>.</summary>
 public enum Severity
 {
-    /// <summary>The problem does not affect the health level.</summary>
+    /// <summary>The problem is only a warning: the cluster's health level stays as it is.</summary>
     Warning,
 
     /// <summary>The problem makes the cluster degraded.</summary>
@@ -64,7 +64,7 @@ public sealed record ClusterStatus(
 /// <summary>A current health problem and advice on fixing it. The suggested shell command has one line for each affected process.</summary>
 public sealed record HealthProblem(string Kind, Severity Severity, string[] Shards, string Text, string Advice, string? Command)
 {
-    /// <summary>The beginning of the problem's description, which names no process.</summary>
+    /// <summary>The opening words of the health problem's description. They name no process, so they can be shown in a redacted status.</summary>
     [JsonIgnore]
     internal string Headline { get; init; } = "";
 }

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Health;
 /// <param name="Name">The name of the process that answers the status request.</param>
 /// <param name="NowUnixMs">The current time of the process that answers the status request, in Unix milliseconds.</param>
 /// <param name="Own">The report of the process that answers the status request.</param>
-/// <param name="Views">The views of the sentinels that answered.</param>
+/// <param name="Views">The status reports of the sentinels that answered.</param>
 internal sealed record HealthCheckInput(string Name, long NowUnixMs, NodeReport Own, IReadOnlyList<SentinelOutlook> Views)
 {
     /// <summary>Whether the process belongs to a cluster whose masters need sentinels.</summary>

@@ -40,10 +40,10 @@ public enum NodeState
     /// <summary>The stop can no longer be refused. The router answers pending requests and closes its client connections.</summary>
     Draining,
 
-    /// <summary>During a stop that can no longer be refused, a node that is still master hands its role to a replica, if it has a suitable one.</summary>
+    /// <summary>The shutdown can no longer be called off. A node that is still master hands its role to a replica, if it has a suitable one.</summary>
     FinalHandover,
 
-    /// <summary>The data are saved while everything else still runs, so that replicas receive the end of the stream.</summary>
+    /// <summary>The last save of the data during shutdown. The rest of the node is still running, so that replicas receive the end of the replication stream.</summary>
     FinalSave,
 
     /// <summary>The node's actor systems are terminating.</summary>

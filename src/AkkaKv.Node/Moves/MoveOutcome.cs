@@ -7,7 +7,7 @@ internal abstract record MoveOutcome(string Reason)
     /// <summary>The slot move has succeeded: the target's shard owns the slots.</summary>
     public sealed record MoveSucceeded() : MoveOutcome("");
 
-    /// <summary>An operator has cancelled the slot move. A cancellation says nothing about the target, so automatic moves to that target go on.</summary>
+    /// <summary>An operator has cancelled the slot move. Unlike a failure, this does not stop automatic moves to the same target shard.</summary>
     public sealed record MoveCancelled() : MoveOutcome("cancelled by an operator");
 
     /// <summary>The slot move has ended without effect, although no operator cancelled it.</summary>

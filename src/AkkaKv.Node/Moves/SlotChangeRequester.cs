@@ -6,20 +6,20 @@ namespace AkkaKv.Node.Moves;
 /// <summary>Asks the sentinels to begin, complete or cancel one move. A request that has had no effect in time goes to the next sentinel.</summary>
 internal sealed class SlotChangeRequester(SlotMoveServices host, SlotMove move)
 {
-    /// <summary>How long a sentinel has to change the slot map.</summary>
+    /// <summary>The time that a sentinel is given to make a requested slot map change before the request goes to the next sentinel.</summary>
     public const long RepeatAfterMs = 200;
 
     private int _sentinel = host.Machine.Random.Next(1000);
     private SlotChangeKind? _kind;
     private long _repeatAt;
 
-    /// <summary>Whether the last request to change the slot map is due to be repeated.</summary>
+    /// <summary>Whether it is time to resend the last request for a slot map change to the sentinels.</summary>
     public bool IsDue => host.Now >= _repeatAt;
 
-    /// <summary>Asks for a change of the newest slot map that this node knows.</summary>
+    /// <summary>Asks a sentinel to begin, complete or cancel the slot move, based on the newest slot map version that this node knows.</summary>
     public void Ask(SlotChangeKind kind)
     {
-        // Stay with the sentinel that made the last slot map change, because it needs one consensus round fewer for the next change.
+        // Move on to the next sentinel only if the request has timed out. The sentinel that made the last slot map change needs one consensus round fewer for the next.
         if (kind == _kind && IsDue)
         {
             _sentinel++;

@@ -28,7 +28,7 @@ internal sealed class NodeAnnouncer(
     /// <summary>Whether this node has begun to leave the cluster.</summary>
     public bool IsLeaving { get; private set; }
 
-    /// <summary>This node's announcement, with the digest of its view if the cluster has shards.</summary>
+    /// <summary>The message with which this node announces itself to the sentinels. In a sharded cluster it includes a digest of the node's <c>ClusterView</c>, so that the sentinels can tell whether the node needs an update.</summary>
     public NodeAnnouncement Announcement
     {
         get
@@ -38,7 +38,7 @@ internal sealed class NodeAnnouncer(
         }
     }
 
-    /// <summary>Announces the node for the first time.</summary>
+    /// <summary>Sends this node's first announcement to the seed nodes.</summary>
     public void Start()
     {
         PublishRecord();
@@ -118,18 +118,14 @@ internal sealed class NodeAnnouncer(
         messenger.TellRole(RoleNames.Sentinel, announcement);
         TellSeeds(announcement);
 
-        // A sentinel in this process must know its data node's shard too. The sentinel's answer repeats the slot map, whose first copy may have been sent
-        // before this node's actor existed.
+        // Announce this node also to a sentinel in the same process, which must know the node's shard too. The sentinel replies with the slot map, which this node may have missed if it was first sent before the node's actor existed.
         if (self.ViewDigest is not null && (local.Keyspace ?? local.Router) is not null)
         {
             local.Sentinel?.Post(announcement);
         }
     }
 
-    /// <summary>
-    /// Sends a changed cluster record to this node's keyspace and sentinel. A sentinel announces a new id to all nodes at once, because they refuse its orders
-    /// until then.
-    /// </summary>
+    /// <summary>If the node's persistent cluster information (such as the cluster id) has changed, sends it to the node's keyspace and sentinel. A sentinel also announces a new cluster id to the other nodes at once, because they refuse its commands until they know the id.</summary>
     public void PublishRecord()
     {
         var before = _remembered;
@@ -153,10 +149,7 @@ internal sealed class NodeAnnouncer(
         }
     }
 
-    /// <summary>
-    /// A killed node becomes a member again only when all members agree that its former process is gone, which one broken link can prevent. Its clients
-    /// reconnect earlier, so it gets the shards from the seed nodes meanwhile. A spare has no clients, and must not be assigned a shard before it is a member.
-    /// </summary>
+    /// <summary>Sends a message to the seed nodes while this node sees no sentinel among the cluster members. A restarted node can rejoin only when all members agree that its former process is gone, which one broken link can prevent, but it needs the shard layout earlier to serve its clients. A spare sends nothing: it has no clients, and must not be assigned a shard before it has joined.</summary>
     private void TellSeeds(NodeMessage message)
     {
         var isSpare = self.ViewDigest is not null && self.MasterName.Length == 0 && local.Router is null && local.Sentinel is null;

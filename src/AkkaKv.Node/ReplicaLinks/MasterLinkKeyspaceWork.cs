@@ -12,7 +12,7 @@ internal abstract class MasterLinkKeyspaceWork(FollowedMaster master, int genera
 
     public abstract void Execute(KeyspaceWorkContext turn);
 
-    /// <summary>Asks for the position to resync from, after all earlier messages have been handled.</summary>
+    /// <summary>Asks the keyspace for the replication position from which to resync with the master. It is answered only after all earlier messages to the keyspace have been handled.</summary>
     internal sealed class ResyncPositionRequest(FollowedMaster master, int generation) : MasterLinkKeyspaceWork(master, generation)
     {
         public override void Execute(KeyspaceWorkContext turn) => Master.SendPosition(Generation);
@@ -24,7 +24,7 @@ internal abstract class MasterLinkKeyspaceWork(FollowedMaster master, int genera
         public override void Execute(KeyspaceWorkContext turn) => Master.Continue(Generation, id);
     }
 
-    /// <summary>Makes the master's loaded snapshot the node's data.</summary>
+    /// <summary>Replaces the replica's data with the snapshot that it has received and loaded from its master.</summary>
     internal sealed class InstallMasterSnapshot(FollowedMaster master, int generation, SnapshotLoad load) : MasterLinkKeyspaceWork(master, generation)
     {
         public override void Execute(KeyspaceWorkContext turn) => Master.Adopt(Generation, load, turn.NowMs);
@@ -43,13 +43,13 @@ internal abstract class MasterLinkKeyspaceWork(FollowedMaster master, int genera
     }
 }
 
-/// <summary>Commands from the master's stream, executed inside the keyspace actor. Each link has one instance, which is posted again for each batch.</summary>
+/// <summary>A batch of commands from the master's replication stream, to be executed by the keyspace actor. Each replication link reuses one instance for all its batches.</summary>
 internal sealed class MasterCommandBatch(FollowedMaster master, int generation, MasterConnection connection) : IKeyspaceWork
 {
-    /// <summary>The offset up to which the stream is applied, after the batch.</summary>
+    /// <summary>The replication offset that the replica has reached after it has applied this batch of commands.</summary>
     public long Offset { get; set; }
 
-    /// <summary>The offset at which the master asked for a confirmation in this batch, or -1.</summary>
+    /// <summary>The replication offset at which the master requested an acknowledgement (REPLCONF GETACK) in this batch of commands; -1 if it did not.</summary>
     public long AckRequestedAt { get; set; } = -1;
 
     public int Generation => generation;

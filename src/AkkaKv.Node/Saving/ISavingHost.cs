@@ -16,10 +16,10 @@ internal interface ISavingHost
     /// <summary>Whether a client or the master waits for an fsync.</summary>
     bool AwaitsFsync { get; }
 
-    /// <summary>Whether the node is a member of a write quorum, which relies on the data that the node has confirmed.</summary>
+    /// <summary>Whether the node is a member of its shard's write quorum. If so, the shard relies on the node to keep the writes that it has confirmed.</summary>
     bool HasQuorum { get; }
 
-    /// <summary>The replication position to note in the append-only file; null without a quorum.</summary>
+    /// <summary>The replication position to record in the append-only file; null if the shard does not use a quorum.</summary>
     AofPosition? GetAofPosition();
 
     /// <summary>The replication position to store in an RDB file; null if there is none.</summary>

@@ -14,9 +14,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="ownNode">This node's actor, which forwards messages to the other nodes.</param>
 internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers peers, SentinelShards? shards, IMailbox ownNode)
 {
-    /// <summary>
-    /// Handles a node's announcement. The node is sent the current masters in case it missed a failover; a node of a shard gets only its own.
-    /// </summary>
+    /// <summary>Handles a node's announcement, and replies with the current master addresses in case the node missed a failover. In a sharded cluster the node is only told the master of its own shard.</summary>
     public void OnAnnouncement(NodeAnnouncement announcement, HostPort node, IMailbox sender)
     {
         shards?.Hear(announcement, node, sender);
@@ -51,7 +49,7 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
         masters.TellAbout(news.Address, news.MasterAddress, new NodeStatusArrived(news));
     }
 
-    /// <summary>Handles a data node's or router's report of later failovers than this sentinel knows.</summary>
+    /// <summary>Handles a report from a data node or router that knows of newer failovers than this sentinel does.</summary>
     public void OnShardsRecalled(ShardsUpdate told)
     {
         foreach (var shard in told.Shards)
@@ -90,7 +88,7 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
         ownNode.Post(Translate(master));
     }
 
-    /// <summary>Notifies the nodes that a monitor is about to replace a master that still runs.</summary>
+    /// <summary>Tells the cluster's nodes that a running master is about to hand its role over to a replica.</summary>
     public void OnHandover(AnnounceHandover handover) => ownNode.Post(new HandoverNotice(handover.MasterName));
 
     private static NodeStatus Translate(DataNodeStatus status) => new(

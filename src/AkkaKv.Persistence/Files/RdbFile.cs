@@ -55,10 +55,7 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
         _unsynced = 0;
     }
 
-    /// <summary>
-    /// Writes <see cref="RdbWriter.NewestFormatVersion"/> into the header of the complete new file, whose values need it, so that older servers refuse the file
-    /// before they load anything.
-    /// </summary>
+    /// <summary>Raises the version in the header of the completed RDB file to <see cref="RdbWriter.NewestFormatVersion"/>, when its values need that format. Older servers then refuse the file before they load anything.</summary>
     /// <exception cref="IOException">The disk reported an I/O error.</exception>
     public void RaiseVersion()
     {

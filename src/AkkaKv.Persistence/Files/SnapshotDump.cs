@@ -12,20 +12,20 @@ namespace AkkaKv.Persistence.Files;
 /// </summary>
 public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, RdbFormat format, IClock clock, IWorkers workers)
 {
-    /// <summary>How long writing one piece of the RDB may block the keyspace; one very long value may take longer.</summary>
+    /// <summary>How long producing one chunk of the RDB may block the keyspace; a single very large value may take longer.</summary>
     private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(0.5);
 
-    /// <summary>A piece of the RDB ends early when it reaches this size.</summary>
+    /// <summary>The size in bytes at which a chunk of the RDB is ended, even if its time slice is not used up.</summary>
     private const int PieceBytesMax = 1024 * 1024;
 
-    /// <summary>The clock is checked after this many written bytes, or this many cleanup steps of an abandoned snapshot.</summary>
+    /// <summary>How often the time limit is checked: after this many bytes while writing the RDB, and after <c>StepsPerClockCheck</c> steps while cleaning up an abandoned snapshot.</summary>
     private const int BytesPerClockCheck = 8 * 1024;
     private const int StepsPerClockCheck = 256;
 
     private readonly OutputBuffer _output = new();
     private StoreRdbWriter? _dump;
 
-    /// <summary>Whether the last piece of the RDB has been produced.</summary>
+    /// <summary>Whether the whole RDB has been produced.</summary>
     public bool IsComplete => _dump is { IsFinished: true };
 
     /// <summary>The number of keys written to the RDB so far.</summary>
@@ -40,14 +40,14 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     /// <summary>The total number of keys in the snapshot.</summary>
     public long KeysTotal { get; } = snapshot.KeysTotal;
 
-    /// <summary>Writes the next piece of the RDB: for half a millisecond, or to full size if the caller may block the keyspace.</summary>
+    /// <summary>Produces the next chunk of the RDB. It stops at the maximum chunk size or, unless the caller may block the keyspace, after half a millisecond.</summary>
     public OutputBuffer WritePiece(bool isUrgent = false)
     {
         _dump ??= new StoreRdbWriter(snapshot, _output, preamble, format);
         var start = clock.Nanoseconds;
         while (!_dump.Continue(BytesPerClockCheck) && _output.Length < PieceBytesMax && (isUrgent || clock.Since(start) < SliceTime))
         {
-            // The loop's condition writes the piece, so its body is empty.
+            // The body is empty because the loop's condition does the work of writing the RDB.
         }
 
         var piece = new OutputBuffer();

@@ -4,7 +4,7 @@ using AkkaKv.Persistence.Rdb.Indexes;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>The fields at the beginning of an RDB that describe the writing server, in Redis's order.</summary>
+/// <summary>The auxiliary fields at the beginning of an RDB, which describe the server that wrote it. They are written in the same order as in Redis.</summary>
 /// <param name="ServerVersion">redis-ver: the version of Redis whose format and commands this server has.</param>
 /// <param name="CreatedAtSeconds">The RDB's creation time (ctime), in Unix seconds.</param>
 /// <param name="UsedMemory">used-mem: memory taken by the data, in bytes.</param>
@@ -53,7 +53,7 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
 
         writer.Aux("aof-base"u8, IsAofBase ? 1 : 0);
 
-        // Redis and older AkkaKv releases skip the hash seed field.
+        // The hash seed field is specific to AkkaKv. It is safe to write, because Redis and older AkkaKv releases ignore it.
         writer.Aux(HashSeedName, Encoding.ASCII.GetBytes(hashSeed.ToString("x16", CultureInfo.InvariantCulture)));
         if (QuorumMembers.Count > 0)
         {

@@ -31,7 +31,7 @@ public sealed class RdbWriter(IBufferWriter<byte> output, bool checksum = true, 
     /// <summary>The low-level RDB output to which values are written.</summary>
     internal RdbOutput Output => _output;
 
-    /// <summary>The header that <see cref="Header"/> writes for Redis.</summary>
+    /// <summary>The normal RDB header (format version 10), which <see cref="Header"/> writes unless the file is for Valkey.</summary>
     internal static ReadOnlySpan<byte> UsualHeader => "REDIS0010"u8;
 
     /// <summary>The RDB header that declares <see cref="NewestFormatVersion"/>.</summary>

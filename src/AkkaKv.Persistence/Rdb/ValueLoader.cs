@@ -17,7 +17,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// <param name="database">The database to load into at first.</param>
 public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
 {
-    /// <summary>The most elements to reserve room for, because counts are untrusted. The structure grows by itself beyond that.</summary>
+    /// <summary>The maximum number of elements to preallocate for a collection, because the count declared in an RDB cannot be trusted. A larger collection grows as its elements are loaded.</summary>
     private const long LargestReserve = 1 << 20;
 
     private readonly ListpackDuplicateCheck _duplicates = new();
@@ -476,7 +476,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         _location = Database.LocationOf(Database.Find(Key));
     }
 
-    /// <summary>Creates an empty value of the right size when the first element arrives.</summary>
+    /// <summary>Creates the key with an empty collection, sized for the declared element count, when the first element is read from the RDB.</summary>
     private void Create()
     {
         if (_isCreated)

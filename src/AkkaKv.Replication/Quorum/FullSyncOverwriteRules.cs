@@ -5,7 +5,7 @@ namespace AkkaKv.Replication;
 /// <summary>Decides when a quorum member lets a full resynchronisation replace its keys, and when it keeps a copy of them first.</summary>
 public static class FullSyncOverwriteRules
 {
-    /// <summary>Why the master has no right to replace the node's data; null if it has.</summary>
+    /// <summary>The reason why this replica refuses to let a full resynchronisation replace its data; null if it accepts.</summary>
     /// <param name="own">The node's member state; null if it is not a member of a quorum.</param>
     /// <param name="master">The position of the master's snapshot. The epoch is 0 if the master leads no quorum.</param>
     public static string? Refusal(QuorumMemberHello? own, DataPosition master)
@@ -39,13 +39,13 @@ public static class FullSyncOverwriteRules
             return true;
         }
 
-        // The node has never received a master's epoch announcement, so its keys were never protected by the quorum.
+        // The node has never received an epoch from a master, so the quorum never protected its keys. They count as at risk only if the node knows of no quorum members either.
         if (own.Epoch == 0)
         {
             return !own.IsOn;
         }
 
-        // Two replication ids in one epoch may mean that the shard's quorum was initialised from scratch a second time.
+        // If the master's epoch is not newer and its replication id differs, the shard's quorum may have been initialised from scratch a second time, so the master may lack this node's writes.
         return masterEpoch <= own.Epoch && !isSameHistory;
     }
 }

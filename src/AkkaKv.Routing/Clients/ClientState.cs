@@ -13,7 +13,7 @@ internal sealed class ClientState
 
     private static readonly string[] SubscribeCommands = ["subscribe", "psubscribe", "ssubscribe"];
 
-    /// <summary>The last accepted request of each kind that sets connection state.</summary>
+    /// <summary>For each kind of command that sets connection state, the client's latest request that a master accepted.</summary>
     private readonly Dictionary<string, OwnedArguments> _settings = new(StringComparer.Ordinal);
 
     /// <summary>The client's accepted CLIENT TRACKING requests. All are kept, because with BCAST each CLIENT TRACKING ON adds prefixes.</summary>
@@ -42,7 +42,7 @@ internal sealed class ClientState
     /// <summary>Whether the client must log in before anything else.</summary>
     public bool MustLogIn => IsUserKnown && User is null;
 
-    /// <summary>The last accepted AUTH, for masters that do not trust the router. It is never printed.</summary>
+    /// <summary>The client's last successful AUTH request, which the router replays to masters that do not trust the router to vouch for the user. It must never be printed.</summary>
     public OwnedArguments? Auth { get; private set; }
 
     public bool IsResp3 { get; private set; }
@@ -70,9 +70,7 @@ internal sealed class ClientState
     /// <summary>Whether the client receives push messages from every shard.</summary>
     public bool Listens => IsSubscribed || _isBroadcast || IsMonitor;
 
-    /// <summary>
-    /// Whether the client needs a connection to every shard. That includes a client that knows its id, because others may redirect invalidations to it.
-    /// </summary>
+    /// <summary>Whether the client needs a connection to every shard. This includes a client that has asked for its CLIENT ID, because other clients may redirect their tracking invalidations to that id.</summary>
     public bool NeedsAllShards => Listens || KnowsId;
 
     public bool HearsRedirectedInvalidations => _subscriptions[0].Contains(InvalidationChannel);
@@ -95,7 +93,7 @@ internal sealed class ClientState
     public void SetUser(string? user, bool hasPassword, long nowMs) =>
         (IsUserKnown, User, HasPassword, LoggedInAtMs, _identity) = (true, user, hasPassword, nowMs, null);
 
-    /// <summary>Marks the user as unknown, because the client's master does not report it.</summary>
+    /// <summary>Marks the client's ACL user as unknown, for when the master does not tell the router which user the client is logged in as.</summary>
     public void ForgetUser() => (IsUserKnown, User, _identity) = (false, null, null);
 
     /// <summary>How many confirmations answer a request that begins or ends subscriptions.</summary>
@@ -149,7 +147,7 @@ internal sealed class ClientState
         _ => 2,
     }];
 
-    /// <summary>HELLO's options are stored separately: a later AUTH or SETNAME replaces them, and a later HELLO without them keeps them.</summary>
+    /// <summary>Records a HELLO for replay, with its AUTH and SETNAME options as separate requests. That way a later AUTH or CLIENT SETNAME replaces them, and a later HELLO without these options keeps them.</summary>
     private List<OwnedArguments> ApplyHello(in Arguments hello)
     {
         if (hello.Count == 1)

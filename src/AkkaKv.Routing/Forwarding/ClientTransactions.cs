@@ -9,15 +9,12 @@ namespace AkkaKv.Routing.Forwarding;
 /// <summary>A client's WATCH, MULTI and EXEC state. Commands are queued at a master as they arrive, so that the client gets the master's own errors.</summary>
 internal sealed class ClientTransactions(RoutedClient client)
 {
-    /// <summary>The transaction that the next request would belong to.</summary>
+    /// <summary>The client's open MULTI transaction, to which its next request would belong; null if there is none.</summary>
     public RoutedTransaction? Open { get; private set; }
 
     public TransactionWatch? Watch { get; private set; }
 
-    /// <summary>
-    /// Whether a master has accepted MULTI for this login. Until then the router waits for MULTI's reply, to know whether the following commands are queued or
-    /// executed.
-    /// </summary>
+    /// <summary>Whether a master has accepted a MULTI from this client since it logged in. Until then, the router waits for MULTI's reply before it sends more, because it must know whether the following commands will be queued or executed.</summary>
     public bool MayPipeline { get; set; }
 
     public long Bytes => Open?.Log.Length ?? 0;
@@ -91,12 +88,12 @@ internal sealed class ClientTransactions(RoutedClient client)
         ? client.Lanes.Of(client.Loop.Shards.OwnerOf(slot))
         : transaction.Connection is { IsUsable: true } connection ? connection.Lane : client.Lanes.Home!;
 
-    /// <summary>Whether a request can follow on a connection without its transaction being queued there again.</summary>
+    /// <summary>Whether a connection to a master is in the right transaction state for a request: it has queued exactly the earlier commands of the request's transaction, or has no open transaction if there are none.</summary>
     public static bool Continues(Request request, DedicatedConnection connection) => connection.OpenTransaction is var (open, length)
         ? open == request.Transaction && length == request.TransactionOffset
         : request.TransactionOffset == 0 || request.Transaction is null;
 
-    /// <summary>Ends a transaction that is open on the connection, unless the request continues it.</summary>
+    /// <summary>Discards the open transaction on a connection to a master, unless the request is that transaction's next command.</summary>
     public void DiscardOther(Request request, DedicatedConnection connection)
     {
         if (!Continues(request, connection) && request.Command.Action != RouterAction.Reset)
@@ -143,7 +140,7 @@ internal sealed class ClientTransactions(RoutedClient client)
         connection.OpenTransaction = action == RouterAction.Exec ? null : (transaction, request.TransactionOffset + (isLogged ? request.Bytes.Length : 0));
     }
 
-    /// <summary>Answers an EXEC that must not reach a master. Returns false if EXEC can be sent.</summary>
+    /// <summary>Answers EXEC in the router if the transaction must not run, because a queued command failed or its WATCH was lost. Returns false if EXEC can be sent to the master.</summary>
     public bool TryFailExec(Request exec, DedicatedConnection connection)
     {
         var transaction = exec.Transaction!;
@@ -207,7 +204,7 @@ internal sealed class ClientTransactions(RoutedClient client)
 
     private RouterError? FindRefusal(RoutedTransaction open, Request request, in Arguments arguments)
     {
-        // A subscription command with several confirmations makes Redis's own reply to EXEC invalid RESP.
+        // In a transaction, the router accepts a subscription command only with exactly one channel or pattern. With several confirmations, even Redis's reply to EXEC is invalid RESP.
         var action = request.Command.Action;
         if (action is RouterAction.ReplyMode or RouterAction.Replication || (action == RouterAction.Subscription && arguments.Count != 2))
         {
@@ -235,7 +232,7 @@ internal sealed class ClientTransactions(RoutedClient client)
         transaction.Connection?.OpenTransaction = null;
         Open = Open == transaction ? null : Open;
 
-        // The user has just lost permission for MULTI. The following commands were executed, although the router assumed they were queued.
+        // MULTI was refused because the user has just lost permission for it. If the router had already sent further commands, the master executed them instead of queueing them, so disconnect the client.
         if (transaction.CommandCount > 0)
         {
             client.Dismiss(RouterErrorKind.StateLost);

@@ -7,7 +7,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Routing.Searching;
 
-/// <summary>FT.CREATE, FT.ALTER, FT.DROPINDEX or a change of an alias, at the first shard and then at all others.</summary>
+/// <summary>Applies FT.CREATE, FT.ALTER, FT.DROPINDEX or an alias change to the whole cluster: the router sends it to the first shard, and then to all the others.</summary>
 /// <remarks>
 /// <para>
 /// A master answers three values: the slots that it owns, whether the change was in effect already, and its usual reply. The client gets an error such as
@@ -31,15 +31,13 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
     /// <summary>The reply of a shard at which the index definition change was already in effect.</summary>
     private byte[]? _repetition;
 
-    /// <summary>Whether a shard may have made the change although its reply was lost.</summary>
+    /// <summary>Whether a shard's reply was lost, so that the shard may or may not have applied the index definition change.</summary>
     private bool _isInDoubt;
 
-    /// <summary>
-    /// Whether a shard rejected the change because it conflicts with the shard's index definitions, and not because the shard cannot write at present.
-    /// </summary>
+    /// <summary>Whether a shard rejected the index definition change because it conflicts with the shard's own definitions, as opposed to the shard being temporarily unable to write.</summary>
     private bool _isRejected;
 
-    /// <summary>While a shard is known to be down, the change is not started at any shard.</summary>
+    /// <summary>A shard that is down and must come back before the index definition change is sent to any shard. Null if there is none, or if a shard may already have applied the change.</summary>
     public override RoutedShard? AwaitedShard =>
         !IsAccepted && !_isInDoubt ? Shards.All.FirstOrDefault(shard => shard is { HasSlots: true, IsUp: false }) : null;
 
@@ -63,8 +61,7 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
         }
         else if (IsComplete)
         {
-            // If the first shard's reply was lost, the other shards' replies show whether the index change was new. With only one shard that cannot be known,
-            // so answer OK.
+            // If the first shard's reply was lost and the command was retried, the other shards' replies show whether the index change had already been made before this request. With only one shard that cannot be known, so answer OK.
             Client.Replies.Answer(Request, _success ?? (_isInDoubt && _done.Count == 1 ? "+OK\r\n"u8 : _repetition));
         }
         else if (!ListOwners().TrueForAll(_done.Contains))
@@ -94,7 +91,7 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
         }
     }
 
-    /// <summary>Returns the errors of the shards that have not made the change.</summary>
+    /// <summary>Records which shards have applied the index definition change, and returns the error replies of the others.</summary>
     private List<byte[]> TakeReplies(List<Request> parts)
     {
         var errors = new List<byte[]>();

@@ -26,7 +26,7 @@ public static class LuaLibrary
         : "ERR Scripts cannot run here, because no library of Lua 5.4 could be loaded; install the system's (lua5.4-libs on Alpine, liblua5.4-0 on Debian) and "
             + "restart the server";
 
-    /// <summary>The library's handle. Read it before any use of <see cref="LuaNative"/>.</summary>
+    /// <summary>The handle of the native Lua library. Reading this property loads the library, so read it before any use of <see cref="LuaNative"/>.</summary>
     internal static nint Handle => Loaded.Value;
 
     private static nint Load()

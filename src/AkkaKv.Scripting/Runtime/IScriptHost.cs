@@ -5,7 +5,7 @@ namespace AkkaKv.Scripting.Runtime;
 /// <summary>The services that the server provides to a running script. They are called on the script's thread.</summary>
 public interface IScriptHost
 {
-    /// <summary>What <c>os.clock</c> returns: seconds on a monotonic clock. A host without a clock has 0.</summary>
+    /// <summary>The value of Lua's <c>os.clock</c>: seconds on a monotonic clock. It is 0 unless the implementation provides a clock.</summary>
     double ClockSeconds => 0;
 
     /// <summary>Whether numbers reach commands in their shortest form, as since Redis 7.2, instead of with 17 digits.</summary>

@@ -5,7 +5,7 @@ namespace AkkaKv.Search.Queries;
 /// <summary>A node of a parsed query: a condition on a document.</summary>
 public abstract record QueryNode
 {
-    /// <summary><c>$weight</c>: the factor of what the node adds to a document's score.</summary>
+    /// <summary>The <c>$weight</c> attribute: the factor by which this query clause's contribution to a document's score is multiplied.</summary>
     public double Weight { get; init; } = 1;
 }
 
@@ -21,7 +21,7 @@ public sealed record MatchNothingNode : QueryNode;
 /// <param name="IsInOrder">Whether the words must come in the order of the children.</param>
 public sealed record AndNode(IReadOnlyList<QueryNode> Children, int? Slop = null, bool IsInOrder = false) : QueryNode
 {
-    /// <summary>Whether the children are the words of a phrase, each of which needs a position of its own.</summary>
+    /// <summary>Whether the child query nodes are the words of a phrase. If so, each must match at a different word position in the document.</summary>
     public bool IsPhrase { get; init; }
 }
 

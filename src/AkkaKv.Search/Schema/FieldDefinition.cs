@@ -6,7 +6,7 @@ public abstract record FieldDefinition
     /// <summary>The field's position in the schema, from 0.</summary>
     public required int Number { get; init; }
 
-    /// <summary>The hash field or JSON path that has the value.</summary>
+    /// <summary>The hash field name or JSON path from which the indexed value is read.</summary>
     public required string Identifier { get; init; }
 
     /// <summary>What queries call the field: the name after AS, or else the identifier.</summary>

@@ -13,13 +13,13 @@ public enum VectorAlgorithm
 /// <summary>The type of a vector's components.</summary>
 public enum VectorType
 {
-    /// <summary>IEEE 754, 32 bits.</summary>
+    /// <summary>Vector components are 32-bit IEEE 754 floating-point numbers.</summary>
     Float32,
 
-    /// <summary>IEEE 754, 64 bits.</summary>
+    /// <summary>Vector components are 64-bit IEEE 754 floating-point numbers.</summary>
     Float64,
 
-    /// <summary>IEEE 754, 16 bits.</summary>
+    /// <summary>Vector components are 16-bit IEEE 754 floating-point numbers.</summary>
     Float16,
 }
 
@@ -51,18 +51,18 @@ public sealed record VectorField : FieldDefinition
     /// <summary>DISTANCE_METRIC: how the distance between two vectors is computed.</summary>
     public required VectorMetric Metric { get; init; }
 
-    /// <summary>M: the links of a node in a layer of the graph.</summary>
+    /// <summary>The HNSW parameter M, which limits the number of neighbours of a graph node in each layer.</summary>
     public int M { get; init; } = 16;
 
-    /// <summary>EF_CONSTRUCTION: the candidates from which a new node's links are chosen.</summary>
+    /// <summary>EF_CONSTRUCTION: the number of nearest candidates from which the neighbours of a new HNSW graph node are chosen.</summary>
     public int EfConstruction { get; init; } = 200;
 
-    /// <summary>EF_RUNTIME: the candidates that a KNN query keeps.</summary>
+    /// <summary>EF_RUNTIME: the number of nearest candidates that a KNN query keeps while it searches the HNSW graph.</summary>
     public int EfRuntime { get; init; } = 10;
 
-    /// <summary>EPSILON: how far beyond its radius a range query looks, as a share of the radius.</summary>
+    /// <summary>EPSILON: how far beyond its radius a vector range query searches, as a fraction of the radius.</summary>
     public double Epsilon { get; init; } = 0.01;
 
-    /// <summary>The size of a vector in a hash or a query.</summary>
+    /// <summary>The size in bytes of one vector of this field, as stored in a hash field or passed in a query.</summary>
     public int VectorBytes => Dimensions * Type switch { VectorType.Float64 => sizeof(double), VectorType.Float32 => sizeof(float), _ => sizeof(short) };
 }

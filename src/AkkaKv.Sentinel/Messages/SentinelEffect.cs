@@ -26,7 +26,7 @@ public enum SentCommandPurpose
     /// <summary>An INFO request to a watched instance.</summary>
     Info,
 
-    /// <summary>The EXEC that ends a change of role.</summary>
+    /// <summary>The EXEC of the transaction with which a sentinel changes a data node's role.</summary>
     RoleChange,
 
     /// <summary>FAILOVER, by which a master gives its role to a replica.</summary>

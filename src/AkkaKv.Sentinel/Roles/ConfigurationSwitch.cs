@@ -10,10 +10,7 @@ internal sealed class ConfigurationSwitch(MonitorState monitor)
 {
     /// <summary>Makes another address the master.</summary>
     /// <param name="address">The new master's address.</param>
-    /// <param name="keepsFormer">
-    /// False if no other sentinel ever named the former master. It and its replicas may then belong to another cluster and are dropped, because making them
-    /// replicas of this cluster's master would destroy their data.
-    /// </param>
+    /// <param name="keepsFormer">Whether the former master and its replicas become replicas of the new master. False if no other sentinel ever reported the former master: those nodes may then belong to another cluster, and reconfiguring them would destroy their data, so they are no longer monitored.</param>
     public void SwitchTo(HostPort address, bool keepsFormer = true)
     {
         var former = monitor.Master;
@@ -46,7 +43,7 @@ internal sealed class ConfigurationSwitch(MonitorState monitor)
         monitor.Announce(address);
         foreach (var instance in monitor.Instances)
         {
-            // Delay INFO: clients are waiting for these nodes right now, and it would only repeat their status reports.
+            // After a master failure, delay INFO to the nodes that push their own status reports. Clients are waiting for those nodes right now, and INFO would only repeat the reports.
             if (former.IsDown && instance.PushesStatus)
             {
                 instance.Link.RequestInfoBy(monitor.Now + monitor.Timings.UrgentInfoPeriodMs);

@@ -2,14 +2,14 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>A data node's evidence about whether its cluster has existed before.</summary>
+/// <summary>What a data node reports to help the sentinels decide whether the cluster is new or has existed before.</summary>
 /// <param name="ShardName">The name of the data node's shard; empty if the node has no shard.</param>
 /// <param name="ShardSize">How many nodes the data node's shard is configured to have.</param>
 /// <param name="HasQuorum">Whether the shard needs a majority of its nodes to serve.</param>
 /// <param name="MapVersion">The version of the newest slot map that the data node has seen; 0 for none.</param>
 public sealed record ClusterHistoryEvidence(string ShardName, int ShardSize, bool HasQuorum, long MapVersion)
 {
-    /// <summary>The smallest number of nodes that overlaps every majority of the shard.</summary>
+    /// <summary>Half of the shard's nodes, rounded up: the fewest nodes that are sure to include one node of every majority.</summary>
     internal int Half => (ShardSize + 1) / 2;
 }
 
@@ -87,10 +87,7 @@ public sealed class ClusterHistoryEvidenceSet
         return missing.Count == 0 || hasWaited ? null : $"too few data nodes of {string.Join(", ", missing)} have reported whether the cluster is new";
     }
 
-    /// <summary>
-    /// Why this map cannot be accepted as the newest yet; null if it can. Slots leave a shard only with its cooperation, so any newer map that moved slots is
-    /// known to a shard that has slots in this map.
-    /// </summary>
+    /// <summary>The reason why a slot map cannot yet be restored as the cluster's newest; null if it can. It is enough to hear from the shards that own slots in the map: slots leave a shard only with its cooperation, so one of them knows of any later move.</summary>
     public string? ObstacleToRestoring(SlotMap map)
     {
         if (_nodes.Values.Any(node => node.Witness.MapVersion > map.Version))

@@ -215,7 +215,7 @@ public static class SentinelStateCodec
         StuckAfterMs = settings.TryGetProperty("stuck-after", out var stuckAfter) ? stuckAfter.GetInt64() : MasterSettings.StuckAfterDefaultMs,
     };
 
-    /// <summary>Files from earlier versions lack renamed commands.</summary>
+    /// <summary>Reads a master's renamed commands from the sentinel's state file. Files written by earlier versions do not have them.</summary>
     private static RenamedCommandNames ReadCommandNames(JsonElement settings)
     {
         var names = RenamedCommandNames.Usual;
@@ -240,7 +240,7 @@ public static class SentinelStateCodec
         json.WriteEndObject();
     }
 
-    /// <summary>deny-scripts-reconfig is not stored; the host adds the configured value.</summary>
+    /// <summary>Reads the sentinel's options from its state file. The file does not contain deny-scripts-reconfig, which is taken from the configuration later.</summary>
     private static SentinelOptions ReadOptions(JsonElement options)
     {
         var read = new SentinelOptions();

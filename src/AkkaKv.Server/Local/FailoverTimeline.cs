@@ -1,9 +1,6 @@
 namespace AkkaKv.Server.Local;
 
-/// <summary>
-/// Puts together, from the sentinels' events, when a failover was detected, agreed, decided and done. Events of several sentinels come in; the first
-/// of each kind counts. Times are milliseconds of one monotonic clock.
-/// </summary>
+/// <summary>Builds a failover's timeline from sentinel events: when the failure was detected and agreed on, a leader elected, a replica promoted and the master switched. Several sentinels report each event; the first report counts. Times are monotonic milliseconds.</summary>
 internal sealed class FailoverTimeline
 {
     private static readonly (string Event, string Step)[] Steps =
@@ -28,7 +25,7 @@ internal sealed class FailoverTimeline
         }
     }
 
-    /// <summary>Takes one event; returns the lines to show when it completes a failover, else null.</summary>
+    /// <summary>Processes one sentinel event. Returns the text to print if the event completes a failover, otherwise null.</summary>
     /// <param name="nowMs">When the sentinel's event arrived, in monotonic milliseconds.</param>
     /// <param name="name">The event's name, which is its Pub/Sub channel, such as <c>+sdown</c>.</param>
     /// <param name="payload">The event's text: <c>master mymaster 127.0.0.1 7001</c>; for +switch-master: name, old address, new address.</param>

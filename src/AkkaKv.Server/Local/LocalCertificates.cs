@@ -49,7 +49,7 @@ internal sealed class LocalCertificates
         return certificates;
     }
 
-    /// <summary>The TLS context for this process's own connections to the topology.</summary>
+    /// <summary>The TLS context for this process's own connections to the processes of the local topology.</summary>
     public TlsContext ToContext() => new(new TlsSettings { CaFile = CaFile, CertFile = CertFile, KeyFile = KeyFile });
 
     private void Create()

@@ -14,7 +14,7 @@ public static class NodePlacement
     private const string NamePrefix = "shard";
 
     /// <summary>Plans the next assignment of spare nodes to a shard; null if all spares must wait.</summary>
-    /// <param name="incomplete">The shards that have lacked nodes for long enough, each with its live nodes.</param>
+    /// <param name="incomplete">The shards that have been short of nodes for long enough to be given a spare. Each lists only its live nodes.</param>
     /// <param name="spares">The nodes without a shard.</param>
     /// <param name="nodesPerShard">The number of nodes per shard.</param>
     /// <param name="names">The names of all current and former shards.</param>
@@ -55,7 +55,7 @@ public static class NodePlacement
     /// <param name="nodesPerShard">The number of nodes per shard.</param>
     public static IReadOnlyList<string>? NextMembers(IReadOnlyList<string> counting, IReadOnlyList<string> alive, IReadOnlySet<string> gone, int nodesPerShard)
     {
-        // A master adds the new node before it drops the lost one. Adding another node at that moment would leave the quorum permanently too large.
+        // During a replacement the master adds the new quorum member before it drops the lost one. If there are too many members, only drop the lost one: adding another node now would leave the quorum permanently too large.
         if (counting.Count > nodesPerShard && counting.FirstOrDefault(gone.Contains) is { } replaced)
         {
             return [.. counting.Where(node => node != replaced)];

@@ -1,6 +1,6 @@
 namespace AkkaKv.Slots;
 
-/// <summary>The timeouts that the parts of <see cref="ShardAssigner"/> share.</summary>
+/// <summary>The timeouts for assigning data nodes to shards, shared by the components of <see cref="ShardAssigner"/>.</summary>
 /// <param name="replaceAfterMs">How long a node must be down before it is replaced.</param>
 /// <param name="turn">This sentinel's index among the voters, from 0.</param>
 internal sealed class ShardAssignmentTimeouts(long replaceAfterMs, int turn)
@@ -22,7 +22,7 @@ internal sealed class ShardAssignmentTimeouts(long replaceAfterMs, int turn)
     /// <summary>How long a node must be down before it is replaced.</summary>
     public long ReplaceAfterMs => replaceAfterMs;
 
-    /// <summary>How long this sentinel waits before acting, compared with the first sentinel in the list of voters.</summary>
+    /// <summary>How much longer this sentinel waits than the first voting sentinel before it changes shard assignments, so that the sentinels do not all act at once.</summary>
     public long StaggerMs => TurnStepMs * turn;
 
     /// <summary>Records when the sentinel started working. Only the first call counts.</summary>

@@ -32,7 +32,7 @@ public sealed record ShardWithZones(string Name, IReadOnlyList<NodeWithZone> Mem
 
 /// <summary>A node that is not a member of any shard.</summary>
 /// <param name="Node">The free data node, with its zone.</param>
-/// <param name="ShardName">The shard that the node replicates without being a member; empty for a spare.</param>
+/// <param name="ShardName">The shard whose master the node replicates, although the node is not one of the shard's members; empty for a spare.</param>
 public sealed record NonMemberNode(NodeWithZone Node, string ShardName);
 
 /// <summary>The shards and zones of all data nodes, in the same order at every sentinel.</summary>
@@ -40,7 +40,7 @@ public sealed record NonMemberNode(NodeWithZone Node, string ShardName);
 /// <param name="Free">The nodes that are not members of any shard.</param>
 public sealed record ZoneLayout(IReadOnlyList<ShardWithZones> Shards, IReadOnlyList<NonMemberNode> Free)
 {
-    /// <summary>The zone layout after a repair step.</summary>
+    /// <summary>Returns the shards' members and zones as they would be after one membership change of a zone repair.</summary>
     public ZoneLayout After(ZoneRepairStep step) => new(
         [.. Shards.Select(shard => shard.Name == step.ShardName ? shard.With(step.Incoming, step.Outgoing) : shard)],
         [.. Free.Where(free => free.Node != step.Incoming), .. step.Outgoing is { } outgoing ? (NonMemberNode[])[new(outgoing, "")] : []]);

@@ -1,11 +1,7 @@
 namespace AkkaKv.Slots;
 
-/// <summary>Finds the next step towards shards that survive the loss of any one zone.</summary>
-/// <remarks>
-/// A shard's excess is the number of its members in one zone beyond those that it can afford to lose. Each step starts a shortest sequence, of at most three
-/// steps in two shards, that lowers the cluster's excess and never raises it. So the repair terminates, and it needs no state: the rest of a sequence follows
-/// from the layout after its first step.
-/// </remarks>
+/// <summary>Plans the next change of shard members (zone repair), with the goal that every shard survives the loss of any one zone.</summary>
+/// <remarks>A shard's excess is the number of members that it has in a zone beyond what it can afford to lose. The planner finds a shortest sequence of membership changes (at most three, in two shards) that lowers the cluster's total excess without ever raising it, and returns the first change. The repair therefore terminates and needs no state: replanning after each change finds the rest of the sequence.</remarks>
 /// <param name="nodesPerShard">The number of nodes per shard.</param>
 public sealed class ZonePlanner(int nodesPerShard)
 {
@@ -52,7 +48,7 @@ public sealed class ZonePlanner(int nodesPerShard)
         var crowded = shards.FindAll(shard => Excess(shard) > 0);
         for (var steps = 1; steps <= StepsMax && crowded.Count > 0; steps++)
         {
-            // Prefer a node that already replicates the shard, because it needs no copy to join.
+            // Prefer a node that already replicates the shard's master, because it can become a member without a full resynchronisation.
             foreach (var (incoming, ownShard) in layout.Free.OrderBy(free => free.ShardName.Length == 0).DistinctBy(free => free.Node.Zone))
             {
                 foreach (var (shard, outgoing) in Openings(shards.OrderBy(shard => shard.Name != ownShard), incoming))
@@ -75,7 +71,7 @@ public sealed class ZonePlanner(int nodesPerShard)
         return null;
     }
 
-    /// <summary>Without a free node, a shard that is already at risk lends a replica to another shard, and gets the replaced node in return.</summary>
+    /// <summary>Plans a zone repair when no node is free: a shard that would not survive the loss of a zone gives up a replica. That replica later replaces a member of another shard, and the replaced member joins the first shard.</summary>
     private ZoneRepairStep? Lend(ZoneLayout layout) => nodesPerShard <= LenderMembersMin ? null : Complete(layout)
         .SelectMany(shard => shard.Replicas.Where(replica => Exchange(shard.With(null, replica), replica, layout) is not null)
         .Select(replica => new ZoneRepairStep(shard.Name, null, replica)))
@@ -91,7 +87,7 @@ public sealed class ZonePlanner(int nodesPerShard)
         return (layout.Free.Count == 1 ? Exchange(lacking, incoming, layout) : null) ?? new ZoneRepairStep(lacking.Name, incoming, null);
     }
 
-    /// <summary>The step that swaps a free node into another shard, when its zone does not suit the shard that lacks a member.</summary>
+    /// <summary>If a free node's zone does not suit the shard that lacks a member, plans to swap that node into another shard, which frees a member of that shard instead. Null if no swap is needed or helps.</summary>
     private ZoneRepairStep? Exchange(ShardWithZones lacking, NodeWithZone node, ZoneLayout layout) => Cost(lacking, node) == 0 ? null
         : Openings(Complete(layout).Where(other => other.Name != lacking.Name), node)
             .Select(opening => (Step: new ZoneRepairStep(opening.Shard.Name, node, opening.Outgoing),
@@ -100,10 +96,7 @@ public sealed class ZonePlanner(int nodesPerShard)
             .OrderByDescending(choice => choice.Gain)
             .FirstOrDefault().Step;
 
-    /// <summary>
-    /// Finishes a replacement that has only added its node, because the shard has no quorum or its master changed halfway. An extra member that blocks no
-    /// repair stays, because an operator may have added it.
-    /// </summary>
+    /// <summary>Plans the removal of a shard's surplus member. A member replacement leaves one behind if the shard has no quorum or its master changed halfway. A surplus member that is not in the way of a zone repair stays, because an operator may have added it.</summary>
     private ZoneRepairStep? Trim(ZoneLayout layout)
     {
         var lacking = FindShort(layout);
@@ -133,16 +126,16 @@ public sealed class ZonePlanner(int nodesPerShard)
 
     private bool Improves(ShardWithZones shard, NodeWithZone incoming) => shard.Replicas.Any(replica => Gain(shard, incoming, replica) > 0);
 
-    /// <summary>By how much replacing a member lowers the number of a shard's members beyond the per-zone limit.</summary>
+    /// <summary>The benefit of replacing one member of a shard with another node: the drop (1, 0 or -1) in the number of members that exceed the shard's limit per zone.</summary>
     private int Gain(ShardWithZones shard, NodeWithZone incoming, NodeWithZone outgoing) =>
         (CountIn(shard, outgoing.Zone) > PerZoneMax(shard) ? 1 : 0) - Cost(shard, incoming);
 
-    /// <summary>By how much adding a member raises the number of a shard's members beyond the per-zone limit.</summary>
+    /// <summary>The cost of adding a node to a shard: 1 if the shard already has the most members allowed in that node's zone, otherwise 0.</summary>
     private int Cost(ShardWithZones shard, NodeWithZone incoming) => CountIn(shard, incoming.Zone) >= PerZoneMax(shard) ? 1 : 0;
 
     private int Excess(ShardWithZones shard) => shard.Members.CountBy(member => member.Zone).Sum(zone => Math.Max(0, zone.Value - PerZoneMax(shard)));
 
-    /// <summary>The most members per zone, at least 1: a quorum of two cannot lose a member, but its data still survive in a second zone.</summary>
+    /// <summary>The maximum number of a shard's members in one zone. It is at least 1: a two-node quorum cannot serve after losing a member, but its data still survive in the second zone.</summary>
     private int PerZoneMax(ShardWithZones shard) => Math.Max(1, Zones.LossMax(nodesPerShard, shard.HasQuorum));
 
     private static int CountIn(ShardWithZones shard, string zone) => shard.Members.Count(member => member.Zone == zone);

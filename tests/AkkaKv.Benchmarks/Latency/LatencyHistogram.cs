@@ -8,7 +8,7 @@ namespace AkkaKv.Benchmarks.Latency;
 /// </summary>
 internal sealed class LatencyHistogram
 {
-    // Base-2 logarithm of the number of buckets per power of two.
+    // Each power-of-two range of latencies is divided into 2 to the power of this many histogram buckets.
     private const int SubBits = 7;
     private const int SubCount = 1 << SubBits;
 

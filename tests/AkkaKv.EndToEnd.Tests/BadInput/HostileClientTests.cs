@@ -138,7 +138,7 @@ public sealed class HostileClientTests(HostileClientTests.NodeUnderTest victim) 
         }
         catch (IOException)
         {
-            // The client is disconnected while it is still sending.
+            // This exception is expected: the server disconnects the client while the client is still sending.
         }
         await Eventually.TrueAsync("the client is gone", async () =>
             !(await victim.Node.CallAsync("CLIENT", "LIST")).Text.Contains($"id={id} ", StringComparison.Ordinal));
@@ -204,7 +204,7 @@ public sealed class HostileClientTests(HostileClientTests.NodeUnderTest victim) 
             Assert.Equal(++_count, reply.Integer);
         }
 
-        /// <summary>How many clients the node counts.</summary>
+        /// <summary>The node's <c>connected_clients</c> value from INFO.</summary>
         public async Task<long> ConnectedClientsAsync() =>
             long.Parse((await RespConnection.InfoAsync(Node.Port, "clients", "connected_clients"))!, System.Globalization.CultureInfo.InvariantCulture);
     }

@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>The clients of Node.js, and what is built on them, in a cluster: in sentinel mode and through the router, also while the master changes.</summary>
+/// <summary>Tests Node.js client libraries, and packages built on them, against a cluster: in sentinel mode and through the router, including during failovers.</summary>
 [Collection(SharedCluster.Collection)]
 public sealed class NodeClientFailoverTests(SharedCluster shared)
 {

@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>Replicas, backup tools and web browsers that connect to a router or a sentinel.</summary>
+/// <summary>Tests what happens when a replica, a backup tool or a web browser connects to a router or a sentinel.</summary>
 [Collection(SharedCluster.Collection)]
 public sealed class RouterToolTests(SharedCluster shared)
 {

@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Differential;
 
 namespace AkkaKv.EndToEnd.Tests.CommandLine;
 
-/// <summary>Our parameters that the installed Redis 7.0 lists, for comparisons with it.</summary>
+/// <summary>The AkkaKv configuration parameters that the installed Redis 7.0 also has, so that tests can compare the two servers.</summary>
 internal static class Redis70Parameters
 {
     private static readonly Lazy<HashSet<string>> Names = new(() =>

@@ -15,7 +15,7 @@ internal sealed record StartOutcome(int? Code, string Said, IReadOnlyDictionary<
 /// <summary>Starts redis-server and our executable with the same file and options, and compares the results.</summary>
 internal static class RedisSideBySide
 {
-    /// <summary>The name under which the users are compared, beside the parameters.</summary>
+    /// <summary>The pseudo parameter name under which a server's ACL users are stored, so that they are compared along with its CONFIG GET values.</summary>
     private const string Users = "ACL LIST";
 
     /// <summary>Parameters that are not compared: fixed in AkkaKv, specific to a Redis process, hidden, or different for each server.</summary>
@@ -71,7 +71,7 @@ internal static class RedisSideBySide
 
     /// <summary>Compares two start outcomes, and returns one line for each difference.</summary>
     /// <param name="theirs">The result of redis-server.</param>
-    /// <param name="ours">The result of our executable.</param>
+    /// <param name="ours">The outcome of starting the <c>akkakv</c> executable.</param>
     public static IEnumerable<string> Differences(StartOutcome theirs, StartOutcome ours)
     {
         if (theirs.Code != ours.Code)
@@ -100,7 +100,7 @@ internal static class RedisSideBySide
             || (pair.First.StartsWith(">>> '", StringComparison.Ordinal) && pair.Second.EndsWith(" ********'", StringComparison.Ordinal)));
     }
 
-    /// <summary>Omits the word that Redis quotes for an invalid user line: it is not the invalid word, and may be the password.</summary>
+    /// <summary>Splits a server's error output into lines for comparison. Drops the word that Redis quotes in "Error in user declaration", because it is not the offending word and may be the password.</summary>
     private static string[] Words(string text) =>
         [.. text.Split('\n').Where(line => line.Length > 0 && !char.IsAsciiDigit(line[0]))
             .Select(line => Regex.Replace(line, "^(Error in user declaration) '.*?'", "$1"))];

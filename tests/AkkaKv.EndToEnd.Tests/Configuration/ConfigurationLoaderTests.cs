@@ -72,7 +72,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
         Assert.True(placed is { IsSpare: false, Replication: { MasterName: "shard7", Quorum.Nodes.Count: 3, ReplicaOf: { Host: "10.0.0.1" } } }
             && placed.Get(Setting.AppendOnly));
 
-        // Without the assignment the node's files are stale, and are never served again.
+        // When a node loses its shard assignment, its data files are stale. They are moved aside so that they are never served again.
         string data = Path.Combine(spare.StateDirectory, "dump.rdb");
         File.WriteAllText(data, "data");
         assignment.Change(null, placed.Values);

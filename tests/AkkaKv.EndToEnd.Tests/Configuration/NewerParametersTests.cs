@@ -10,7 +10,7 @@ using AkkaKv.Settings.RedisConf;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
-/// <summary><c>redis-version</c>, and the parameters and values of Redis 8 and Valkey in files.</summary>
+/// <summary>Tests the <c>redis-version</c> setting, and configuration files that use the parameters and values of Redis 8 and Valkey.</summary>
 public sealed class NewerParametersTests : IDisposable
 {
     private const string Monitor = "sentinel monitor m 127.0.0.1 1 1\n";

@@ -8,9 +8,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>
-/// Random old and new commands on streams against Redis 8.8. DEBUG DIGEST leaves out groups and producers, so XINFO compares the copies of a stream.
-/// </summary>
+/// <summary>Runs random stream commands, including those new in Redis 8, on AkkaKv and Redis 8.8. Replicated and restored streams are compared with XINFO, because DEBUG DIGEST omits consumer groups and producers.</summary>
 public sealed class Redis8StreamDifferentialTests
 {
     private const int CommandsPerRound = 2500;
@@ -41,7 +39,7 @@ public sealed class Redis8StreamDifferentialTests
             theirs.Ask("SELECT", "0");
             tap.Skip(control, database: 15, $"~begin {round}~");
 
-            // With arbitrary counters a group can read more than was added, and then Redis's replicas count differently from their master.
+            // Every other round sets stream counters such as ENTRIESREAD to arbitrary values. A consumer group can then seem to have read more entries than were added, and even Redis's replicas report different counts from their master, so those fields are not compared.
             bool setsCounters = round % 2 == 1;
             string[] miscounted = setsCounters ? ["entries-read", "lag"] : [];
             List<Request> requests = [.. Draw(seed + (10_000 * round)).Where(request => setsCounters || !SetsCounter(request))];
@@ -53,7 +51,7 @@ public sealed class Redis8StreamDifferentialTests
 
             CompareStreams("masters", theirs.Ask, words => Ask(ours, words), []);
 
-            // The offset of a client's last write is what WAIT waits for.
+            // Write a marker on the control connection first, because WAIT only waits until the replica has the calling client's last write.
             control.Ask("DEL", "marker");
             control.Ask("SET", "marker", "");
             Assert.Equal(1, control.Ask("WAIT", "1", "30000").Integer);
@@ -129,7 +127,7 @@ public sealed class Redis8StreamDifferentialTests
         commands.ForEach(command => master.DoMany(Words(command)));
     }
 
-    /// <summary>Selects each database on both sides in turn, and gives its streams.</summary>
+    /// <summary>Enumerates the names of the stream keys in all databases. Both servers have a key's database selected when the key is returned.</summary>
     private static IEnumerable<string> Streams(Func<string[], RespValue> left, Func<string[], RespValue> right)
     {
         for (int database = 0; database < DatabasesUsed; database++)
@@ -196,7 +194,7 @@ public sealed class Redis8StreamDifferentialTests
             string label = i > 0 && left[i - 1].Kind == RespKind.Bulk ? left[i - 1].Text : "";
             bool isIdleTime = label is "idle" or "inactive" || (i == 2 && left.Items.Count == 4 && left[3].Kind == RespKind.Integer);
 
-            // A max-deleted-entry-id of 0-1 may stand for 0-0; see GroupAwareTrim.
+            // Accept a max-deleted-entry-id of 0-1 where 0-0 is expected. GroupAwareTrim uses 0-1 instead, because XSETID cannot set 0-0.
             bool standsForZero = label == "max-deleted-entry-id" && left[i].Text == "0-0" && right[i].Text == "0-1";
             if (!ignored.Contains(label) && !standsForZero && !(isIdleTime && AreNear(left[i], right[i]))
                 && Difference(left[i], right[i], ignored) is { } difference)

@@ -28,7 +28,7 @@ public sealed class S3Server : IDisposable
     /// <summary>The S3 server's endpoint URL.</summary>
     public string Endpoint => $"http://127.0.0.1:{_port}";
 
-    /// <summary>The environment with which <c>akkakv</c> uses this server.</summary>
+    /// <summary>The environment variables that point <c>akkakv</c> at this S3 server and give it the credentials.</summary>
     public IReadOnlyDictionary<string, string> Variables => new Dictionary<string, string>
     {
         ["AWS_ACCESS_KEY_ID"] = AccessKey,

@@ -31,7 +31,7 @@ public sealed class FailingDiskStateTests : IDisposable
         using var server = await StartAsync(disk, "redis-server", file);
         Assert.Contains("No space left on device", await server.LineAsync("pidfile:"));
 
-        // A truncated process id would name another process.
+        // No pid file may be left after the failed write, because a partly written process id would name another process.
         Assert.False(File.Exists(PathOf("redis.pid")));
         await AssertReportedAsync(disk, _port, file, number => ["CONFIG", "SET", "slowlog-max-len", number], ["CONFIG", "REWRITE"]);
     }
@@ -103,7 +103,7 @@ public sealed class FailingDiskStateTests : IDisposable
 
         (await StartAsync(disk, arguments)).Dispose();
 
-        // The node writes its address file only when its address differs from the directory's name.
+        // Rename the node's directory, because the node writes address.json only when its address differs from the one in the directory's name.
         Directory.Move(PathOf($"127.0.0.1-{_port}"), PathOf($"10.1.0.7-{_port}"));
         foreach (var operation in FailingDisk.Operations)
         {

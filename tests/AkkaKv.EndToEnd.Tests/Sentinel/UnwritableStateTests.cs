@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Sentinel;
 
-/// <summary>A sentinel whose state cannot be written.</summary>
+/// <summary>Tests a sentinel that cannot write its state file.</summary>
 public sealed class UnwritableStateTests : IDisposable
 {
     private readonly TestDirectory _directory = new();
@@ -41,7 +41,7 @@ public sealed class UnwritableStateTests : IDisposable
             Assert.StartsWith("ERR Failed to save config file", (await CallAsync(change)).Text);
         }
 
-        // The change still takes effect, as in Redis.
+        // As in Redis, the SENTINEL SET has taken effect even though it could not be saved.
         var fields = (await CallAsync("SENTINEL", "MASTER", "mymaster")).Items.Select(item => item.Text).ToList();
         Assert.Equal("4000", fields[fields.IndexOf("down-after-milliseconds") + 1]);
 

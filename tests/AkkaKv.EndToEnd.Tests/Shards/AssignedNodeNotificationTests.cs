@@ -39,7 +39,7 @@ public sealed class AssignedNodeNotificationTests : IDisposable
         Start(Sentinel);
         Start(1, new() { ["NOTIFY_SOCKET"] = path });
 
-        // One start without a shard assignment, and one with it.
+        // The node reports readiness twice: when it starts without a shard, and when it restarts with its shard assignment.
         for (int start = 0; start < 2; start++)
         {
             Assert.Contains("READY=1\n", Encoding.UTF8.GetString(message, 0, await manager.ReceiveAsync(message, deadline.Token)));

@@ -28,7 +28,7 @@ public sealed class RoleChangeCommandsTests(SharedShards shared)
             await RespConnection.InfoAsync(replica, "replication", "master_port") == $"{master}"
                 && await RespConnection.InfoAsync(replica, "replication", "master_link_status") == "up");
 
-        // The node keeps its data, and needs no full resynchronisation.
+        // The master's count of full resynchronisations must be unchanged, which shows that the replica kept its data.
         Assert.Equal(syncs, await RespConnection.InfoAsync(master, "stats", "sync_full"));
     }
 

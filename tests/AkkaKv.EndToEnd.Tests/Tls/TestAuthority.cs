@@ -72,7 +72,7 @@ public sealed class TestAuthority : IDisposable
         return (_directory.Write($"{name}.crt", certificate.ExportCertificatePem()), _directory.Write($"{name}.key", pem));
     }
 
-    /// <summary>A client that trusts this authority only.</summary>
+    /// <summary>TLS client options that trust only this test certificate authority.</summary>
     /// <param name="certificate">The client certificate to present; null for none.</param>
     public SslClientAuthenticationOptions Client((string CertFile, string KeyFile)? certificate = null) => new()
     {
@@ -97,7 +97,7 @@ public sealed class TestAuthority : IDisposable
 
     private X509Certificate2 Sign(CertificateRequest request, int firstDay, int lastDay)
     {
-        // All authorities have one name, as those of cert-manager do after a renewal.
+        // Identify the issuer by its key, because all test certificate authorities have the same name, as cert-manager's do after a renewal.
         request.CertificateExtensions.Add(
             X509AuthorityKeyIdentifierExtension.CreateFromCertificate(_authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
         using var key = _authority.GetECDsaPrivateKey()!;

@@ -25,7 +25,7 @@ public abstract class BackupTest(ITestOutputHelper output) : ScriptedTest(output
     /// <summary>The options for a cluster with three nodes per shard, a quorum and a router.</summary>
     private protected static ClusterOptions Sharded(int shards) => new() { Layout = Layout.DeclaredShards, Shards = shards, AppendFsync = null };
 
-    /// <summary>A cluster's router, or else its first data node.</summary>
+    /// <summary>The host that backup tools connect to: the cluster's router if it has one, otherwise its first data node.</summary>
     private protected static Host EntryOf(ClusterSimulation cluster) => cluster.Hosts.FirstOrDefault(host => host.HasRouter) ?? cluster.Hosts[0];
 
     private protected static ServerConnectionOptions AccessTo(ClusterSimulation cluster) => AccessTo(EntryOf(cluster));

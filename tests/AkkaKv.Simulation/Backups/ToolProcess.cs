@@ -144,7 +144,7 @@ internal sealed class ToolProcess<T> : ToolProcess
         return HasSucceeded ? _result! : throw new InvalidOperationException($"{this} has not finished its job.");
     }
 
-    /// <summary>The job of a process that was killed inside a step may still finish here. That result is ignored.</summary>
+    /// <summary>Runs a backup tool's job and records its outcome. If the simulated process was killed while the job's code was running, the job may still finish; that outcome is ignored.</summary>
     private async Task RunAsync(Func<JobEventLoop, CancellationToken, Task<T>> job)
     {
         try

@@ -32,10 +32,10 @@ internal sealed record ClusterOptions
 
     public int Routers { get; init; } = 1;
 
-    /// <summary>The sentinels run in the processes of the first data nodes.</summary>
+    /// <summary>Whether each sentinel shares a process with one of the first data nodes, instead of having its own host.</summary>
     public bool SentinelsShareHosts { get; init; }
 
-    /// <summary>One letter for the zone of each data node, repeated as needed. The sentinels take the zones in turn. Empty: no node names a zone.</summary>
+    /// <summary>The data nodes' zones, one letter per node; the string is repeated if there are more nodes. Sentinels are spread over the zones round-robin. If empty, no node has a zone.</summary>
     public string Zones { get; init; } = "";
 
     public bool HasQuorum { get; init; } = true;
@@ -50,7 +50,7 @@ internal sealed record ClusterOptions
 
     public EvictionPolicy Eviction { get; init; }
 
-    /// <summary>Whether eviction picks the least recently modified keys (LRM) instead of the least recently used. It may evict the same keys.</summary>
+    /// <summary>Whether eviction picks the least recently modified keys (LRM) instead of the least recently used. The set of keys eligible for eviction is the same.</summary>
     public bool EvictsByModification { get; init; }
 
     /// <summary>Further settings of the data nodes, as <c>path=value</c> below <c>akkakv</c>.</summary>
@@ -74,13 +74,13 @@ internal sealed record ClusterOptions
     /// <inheritdoc cref="Actors.SimulatedCluster.NeedsConvergence"/>
     public bool JoiningNeedsConvergence { get; init; }
 
-    /// <summary>The operator takes a backup before the last round of faults and restores it afterwards, where the manual's steps apply.</summary>
+    /// <summary>Whether the simulated operator takes a backup before the last round of faults and restores it afterwards, provided that the documented restore procedure applies.</summary>
     public bool HasRestore { get; init; }
 
     /// <summary>Data nodes and sentinels require <see cref="Topology.Password"/>.</summary>
     public bool HasPassword { get; init; }
 
-    /// <summary>An exporter continuously reads the data nodes' reports about the cluster.</summary>
+    /// <summary>Whether a simulated metrics exporter keeps polling the data nodes with CLUSTER and INFO commands.</summary>
     public bool HasExporter { get; init; }
 
     /// <summary>Whether the links between masters and replicas have their own bandwidth limit.</summary>

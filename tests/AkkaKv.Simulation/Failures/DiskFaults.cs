@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Disks;
 
 namespace AkkaKv.Simulation.Failures;
 
-/// <summary>Disks that fail, fill up or lose their files, and crashes in the middle of their work.</summary>
+/// <summary>Simulated disk faults: disks that fail, fill up or lose their files, and crashes in the middle of a disk operation.</summary>
 internal static class DiskFaults
 {
     public static readonly Fault[] All =
@@ -58,7 +58,7 @@ internal static class DiskFaults
         return true;
     }
 
-    /// <summary>A node comes back empty while another of its shard is away, so that the shard has to wait.</summary>
+    /// <summary>Restarts a node with a wiped disk while another node of its shard is down, so that the shard must wait for the node that is down.</summary>
     private static bool WipeWhileDegraded(FaultContext scene, Host host)
     {
         const long AbsenceMinMs = 3_000, DowntimeMaxMs = 500;

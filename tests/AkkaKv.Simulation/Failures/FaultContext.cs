@@ -22,7 +22,7 @@ internal sealed class FaultContext(ClusterSimulation world, SimulationRandom ran
     /// <summary>Draws a fault's duration. Short durations are as likely as long ones, on a logarithmic scale.</summary>
     public long DrawDurationMs() => Math.Min(_duration.AddedMs + random.Between(1, durationMaxMs >> random.Pick(0, 0, 0, 2, 5)), _duration.MaxMs);
 
-    /// <summary>Causes faults whose durations lie between two bounds. Returns an action that repairs them earlier.</summary>
+    /// <summary>Runs an action that injects faults, and keeps their durations between the given bounds. Returns an action that repairs those faults early.</summary>
     public Action Lasting(long minMs, long maxMs, Action cause)
     {
         var (before, outer) = (_repairs.ToList(), _duration);
@@ -68,7 +68,7 @@ internal sealed class FaultContext(ClusterSimulation world, SimulationRandom ran
         return hasHappened;
     }
 
-    /// <summary>Causes a fault by name, as part of a compound fault.</summary>
+    /// <summary>Injects the fault with the given name, as one part of a fault that combines several.</summary>
     public bool Cause(string name, Host host) => Cause(FaultSchedule.Known.Single(fault => fault.Name == name), host);
 
     /// <summary>Repairs a fault after a while, or earlier if fault injection ends.</summary>

@@ -30,7 +30,7 @@ internal sealed class FaultSchedule
     {
         (_world, _random) = (world, random);
 
-        // A simulation injects some twenty faults, so with more than a handful of kinds each would happen only once.
+        // Choose only a handful of fault kinds. A simulation injects about twenty faults, so with more kinds each would occur only once.
         var share = random.Pick(0.05, 0.08, 0.14);
         var fitting = Known.Where(kind => kind.Fits(world.Options)).ToList();
         _kinds = [.. fitting.Where(kind => only?.Contains(kind.Name) ?? random.Chance(Math.Max(share, kind.ChanceMin)))];
@@ -106,7 +106,7 @@ internal sealed class FaultSchedule
         PlanBurst(round);
     });
 
-    /// <summary>In half of the bursts no fault ends before the last one has struck.</summary>
+    /// <summary>Injects a burst of faults in quick succession, at one host and mostly at hosts related to it. In half of the bursts, every fault lasts at least until the last one is injected.</summary>
     private void Burst(Host focus)
     {
         List<long> delaysMs = [0];

@@ -3,9 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>
-/// A shard whose only node restarts has lost what was set through the router. The keys <c>hello</c> and <c>key</c> are in the first and the second shard.
-/// </summary>
+/// <summary>Tests a shard whose only node restarts and so loses the settings made through the router, such as ACL users. The key <c>hello</c> is in the first shard, and <c>key</c> in the second.</summary>
 public sealed class RestartedShardTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     private static readonly ClusterOptions TwoNodes = new() { Layout = Layout.DeclaredShards, Shards = 2, NodesPerShard = 1, HasQuorum = false };

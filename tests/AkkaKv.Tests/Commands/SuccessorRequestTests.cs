@@ -82,7 +82,7 @@ public sealed class SuccessorRequestTests : IDisposable
         Assert.NotNull(idle.CloseReason);
         Assert.Null(busy.CloseReason);
 
-        // A local read would be stale.
+        // The demoted master must forward even a GET to the new master, because its own data may be stale.
         Assert.Empty(busy.DoMany("GET", "key"));
         Assert.Equal(["GET key"], Requests(Assert.Single(_passedOn).Request));
         TestClient script = _node.Connect();

@@ -109,11 +109,10 @@ public sealed class ValueTypeTests : IDisposable
     [MemberData(nameof(Values))]
     public void The_measured_size_of_a_value_equals_the_memory_that_its_removal_frees(DataType type, int size)
     {
-        // The table of keys may gain or lose a bucket meanwhile.
+        // The tolerance in bytes for one bucket, which the hash table of keys may gain or lose during the test.
         const int Bucket = 64;
 
-        // Allow a difference of one allocator page header. The header is attributed to no value if a key's block started the page, and other blocks may keep
-        // the page in use after the key has moved.
+        // Allow a difference of two allocator page headers. If a key's allocation started a page, the page's header counts towards no value, and other allocations may keep the page in use after the key has moved.
         const int PageHeaders = 2 * SlabPage.HeaderSize;
         Run("SET other 1");
         var before = Database.UsedMemory;
@@ -210,7 +209,7 @@ public sealed class ValueTypeTests : IDisposable
         }
     }
 
-    /// <summary>Makes the value of the key "hello" and returns its digest.</summary>
+    /// <summary>Builds a value of the given type and size at the key "hello", and returns the value's digest.</summary>
     private string Fill(DataType type, int size)
     {
         for (var number = 0; number < size; number++)

@@ -31,7 +31,7 @@ public sealed class ProjectDiagramTests
     private static string[] ReferencesOf(string projectFile) =>
         [.. XDocument.Parse(Read(projectFile)).Descendants("ProjectReference").Select(reference => ProjectName(reference.Attribute("Include")!.Value))];
 
-    /// <summary>"Node" for a path that ends in AkkaKv.Node.csproj.</summary>
+    /// <summary>Extracts a project's short name from its path, such as "Node" from AkkaKv.Node.csproj.</summary>
     private static string ProjectName(string path) => path.Split('.')[^2];
 
     private static string Read(string resource)

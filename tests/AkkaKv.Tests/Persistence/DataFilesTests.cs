@@ -4,7 +4,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.Persistence;
 
-/// <summary>A node's data files are kept aside before they are overwritten.</summary>
+/// <summary>Tests that a copy of a node's data files is saved before they are overwritten.</summary>
 public sealed class DataFilesTests : IDisposable
 {
     private const string Increment = "appendonlydir/appendonly.aof.1.incr.aof";

@@ -2,7 +2,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.Persistence;
 
-/// <summary>The real disk, for a test that makes renames fail.</summary>
+/// <summary>A disk that forwards every call to the real one. Tests derive from it to make renames fail.</summary>
 internal abstract class ForwardingDisk : IDisk
 {
     private readonly SystemDisk _real = SystemDisk.Instance;

@@ -59,7 +59,7 @@ public sealed class PowerCutTests
             disk.Unmount();
             if (failsAtFirst)
             {
-                // The fsyncs of two directories and of the manifest come first.
+                // Let the first three fsyncs (two directories and the AOF manifest) succeed, and fail the ones after them.
                 disk.CrashAfter(3, () => disk.FailFsyncs = 1);
                 Assert.Throws<IOException>(() => Load(disk.Mount()));
                 disk.FailFsyncs = 0;
@@ -75,7 +75,7 @@ public sealed class PowerCutTests
     private static IEnumerable<SimulatedDisk> Disks() =>
         Enumerable.Range(0, 20).Select(seed => new SimulatedDisk(new SimulationRandom((ulong)seed), () => DateTimeOffset.UnixEpoch));
 
-    /// <summary>Kills a process after each of its system calls in turn, and lets the next process go on.</summary>
+    /// <summary>Runs an action repeatedly, killing its simulated process after the first disk call, then after the second, and so on. After each kill, runs the restarted process on the same disk.</summary>
     private static void AfterEveryKill(Action<IDisk> killed, Action<SimulatedDisk> next)
     {
         for (var calls = 1; calls <= CallsMax; calls++)

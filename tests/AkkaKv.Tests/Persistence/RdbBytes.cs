@@ -62,7 +62,7 @@ internal static class RdbBytes
         return [.. UInt32(total), .. UInt32(last), (byte)entries.Length, (byte)(entries.Length >> 8), .. body, 0xFF];
     }
 
-    /// <summary>A zipmap; every value has <paramref name="unused"/> unused bytes behind it.</summary>
+    /// <summary>Encodes a hash in Redis's legacy zipmap format, with <paramref name="unused"/> bytes of padding after each value.</summary>
     public static byte[] Zipmap(int unused, params string[] entries)
     {
         var bytes = new List<byte> { (byte)Math.Min(entries.Length / 2, 254) };

@@ -26,10 +26,10 @@ internal sealed class RecordingSink : IRdbSink
     /// <summary>The keys that the RDB reader announced for prefetching, in order.</summary>
     public List<string> KeysAhead { get; } = [];
 
-    /// <summary>Collections by key: their type, then their elements.</summary>
+    /// <summary>The loaded collections by key, each as a text with its type followed by its elements.</summary>
     public Dictionary<string, string> Collections { get; } = [];
 
-    /// <summary>The calls that delivered each collection: one letter for each call between its beginning and its end.</summary>
+    /// <summary>For each collection's key, the sink methods that delivered its elements, recorded as one letter per call.</summary>
     public Dictionary<string, string> Calls { get; } = [];
 
     public void OnAux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)

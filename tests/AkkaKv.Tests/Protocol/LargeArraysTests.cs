@@ -21,7 +21,7 @@ public sealed class LargeArraysTests
         Assert.True(SpinWait.SpinUntil(() => Volatile.Read(ref arrays[2][Length / 2]) == 0, TimeSpan.FromSeconds(20)), "The memory is still there.");
         Assert.All([0, 1, 3, 4], index => Assert.True(arrays[index].AsSpan().IndexOfAnyExcept((byte)(index + 1)) < 0));
 
-        // The released array must still be one that the garbage collector can walk over, and that could be written.
+        // After its memory pages were returned to the system, the array must still survive a garbage collection and be writable.
         GC.Collect();
         Assert.Equal(Length, arrays[2].Length);
         arrays[2].AsSpan().Fill(7);
@@ -62,7 +62,7 @@ public sealed class LargeArraysTests
         Assert.Equal(1, small[^1]);
     }
 
-    /// <summary>If other tests have filled the pool, arrays come back by way of another thread, so the second round may be too early.</summary>
+    /// <summary>Repeats an action until it allocates little memory, which shows that it reuses pooled arrays. One repetition may not be enough: if other tests have filled the pool, released arrays return to it through another thread.</summary>
     private static void AssertReuses(Action round) => Assert.True(SpinWait.SpinUntil(
         () =>
         {

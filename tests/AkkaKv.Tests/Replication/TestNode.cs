@@ -30,7 +30,7 @@ internal sealed class TestNode
 
     public string Password { get; init; } = "";
 
-    /// <summary>The error with which the node answers PSYNC; null: it decides normally.</summary>
+    /// <summary>If set, the node refuses PSYNC with this error; if null, it handles PSYNC normally.</summary>
     public string? RefusesSync { get; set; }
 
     /// <summary>Whether the test node accepts connections.</summary>
@@ -42,7 +42,7 @@ internal sealed class TestNode
     /// <summary>The connection that the last replica made.</summary>
     public TestLink LastLink => _downlinks[^1].Link;
 
-    /// <summary>The next connection is cut after this many bytes to the replica.</summary>
+    /// <summary>The next replication connection is cut after this many bytes have been sent to the replica.</summary>
     public long NextCutAfter { get; set; } = long.MaxValue;
 
     public int DownlinkCount => _downlinks.Count(link => !link.IsClosed);

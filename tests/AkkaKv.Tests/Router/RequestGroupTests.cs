@@ -3,7 +3,7 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>The plain requests of a pipeline are routed as a group, and each still gets the reply that it would get alone.</summary>
+/// <summary>Tests that the router forwards a pipeline's ordinary requests as one group, and that each still gets the same reply as if it were sent alone.</summary>
 public sealed class RequestGroupTests : RouterTest
 {
     public RequestGroupTests()

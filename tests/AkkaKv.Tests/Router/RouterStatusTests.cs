@@ -6,7 +6,7 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>Who gets the cluster's status from a router, and what the masters' condition means for its readiness.</summary>
+/// <summary>Tests which clients may read the cluster status from a router, and how the state of the masters affects the router's readiness.</summary>
 public sealed class RouterStatusTests() : RouterTest(shards: 1), IStatusSource
 {
     private const string Ask = "INFO akkakv_status";

@@ -43,13 +43,10 @@ public readonly record struct BitFieldType(bool Signed, int Bits)
         return true;
     }
 
-    /// <summary>The number that <paramref name="pattern"/> (the field's bits, right-aligned) stands for.</summary>
+    /// <summary>Converts a bit field's raw bits, right-aligned in <paramref name="pattern"/>, to an integer. A signed type is sign-extended.</summary>
     public long FromPattern(ulong pattern) => Signed ? (long)(pattern << (64 - Bits)) >> (64 - Bits) : (long)pattern;
 
-    /// <summary>
-    /// The value of SET's argument before overflow handling. An unsigned type takes a negative number as its 64-bit pattern. For a signed type, Redis checks
-    /// the range by subtracting the number from the maximum in 64 bits, so a number low enough to wrap counts as too high.
-    /// </summary>
+    /// <summary>Interprets the value argument of BITFIELD SET as Redis does, before overflow handling. For an unsigned type, a negative number is reinterpreted as an unsigned 64-bit one. For a signed type, a very negative number counts as too high, because Redis's range check (maximum minus value) overflows 64 bits.</summary>
     public Int128 FromArgument(long argument) =>
         !Signed ? (ulong)argument
         : Bits < 64 && argument <= Highest + long.MinValue ? argument + (Int128.One << 64)

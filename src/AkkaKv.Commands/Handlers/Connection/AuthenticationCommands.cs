@@ -121,7 +121,7 @@ internal static class AuthenticationCommands
         reply.Bulk(context.Engine.VisibleCluster(session) is null ? "standalone"u8 : "cluster"u8);
         reply.Bulk("role"u8);
 
-        // A router's client may reach a master that has just handed over. Reporting "replica" would make its library stop writing.
+        // Always report "master" to a client that comes through a router. It may have reached a master that was just demoted, and "replica" would make its client library stop writing.
         reply.Bulk(context.Engine.Replication.IsReplica && session.Router is null ? "replica"u8 : "master"u8);
         reply.Bulk("modules"u8);
         ModuleCommands.List(context);
@@ -141,7 +141,7 @@ internal static class AuthenticationCommands
             return true;
         }
 
-        // The user may exist in the cluster's settings, which this node has not received yet.
+        // While this node still waits for the cluster-wide settings, do not report a wrong password: those settings may define the user.
         context.Reply.Error(context.Engine.Cluster?.SettingsWait is { IsOn: true } && !ClusterSettingsWait.IsSource(context.Engine)
             ? ClusterSettingsWait.Error
             : ErrorText.WrongPass);

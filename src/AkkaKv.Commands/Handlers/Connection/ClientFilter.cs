@@ -30,13 +30,13 @@ internal sealed class ClientFilter
         _skipsOwn = skipsOwn;
     }
 
-    /// <summary>Whether only blocked connections match.</summary>
+    /// <summary>Whether the CLIENT KILL or CLIENT LIST filter matches only blocked clients (FLAGS b).</summary>
     public bool WantsBlocked { get; private set; }
 
-    /// <summary>Whether the word is the name of a filter.</summary>
+    /// <summary>Whether a word is the name of a CLIENT KILL or CLIENT LIST filter.</summary>
     public static bool IsName(ReadOnlySpan<byte> word) => FindName(word) is not null;
 
-    /// <summary>Reads the filters of the running command; null after an error reply.</summary>
+    /// <summary>Parses the filters of a CLIENT KILL or CLIENT LIST command. If they are invalid, writes an error reply and returns null.</summary>
     /// <param name="context">The running CLIENT KILL or CLIENT LIST command.</param>
     /// <param name="skipsOwn">The default for SKIPME.</param>
     public static ClientFilter? Read(CommandContext context, bool skipsOwn)
@@ -107,7 +107,7 @@ internal sealed class ClientFilter
         };
     }
 
-    /// <summary>Adds a filter. Always returns null, meaning no error.</summary>
+    /// <summary>Adds a CLIENT KILL or CLIENT LIST filter. Always returns null, so that the caller can pass the result on as "no error".</summary>
     private string? Add(string name, Func<ClientSession, bool> test)
     {
         _tests[name] = name.StartsWith(Negation, StringComparison.Ordinal) ? session => !test(session) : test;

@@ -47,7 +47,7 @@ internal sealed class GeoSearchRequest
         Entry = entry;
     }
 
-    /// <summary>The entry of the searched key, which may be missing.</summary>
+    /// <summary>The keyspace entry of the sorted set that the geo command searches. The key may not exist.</summary>
     public Entry Entry { get; }
 
     /// <summary>The area to search.</summary>
@@ -56,7 +56,7 @@ internal sealed class GeoSearchRequest
     /// <summary>The argument index of the destination key; 0 if there is none.</summary>
     public int StoreIndex { get; private set; }
 
-    /// <summary>Whether distances are stored as scores.</summary>
+    /// <summary>STOREDIST: the destination sorted set gets each match's distance as its score.</summary>
     public bool StoresDistance { get; private set; }
 
     /// <summary>WITHDIST: the reply includes each match's distance.</summary>
@@ -109,7 +109,7 @@ internal sealed class GeoSearchRequest
             case GeoSearchForm.RadiusByMember:
                 next = 5;
 
-                // If the key is missing, the center member cannot be looked up. The reply then depends on the command's options.
+                // If the key does not exist, skip the center member and the radius, because the member cannot be looked up. The options are still parsed, because they determine the reply.
                 return !Entry.Exists || (TryReadMember(2) && _context.TryReadCircle(3, ref _shape));
             case GeoSearchForm.SearchStore:
                 StoreIndex = 1;
@@ -284,7 +284,7 @@ internal sealed class GeoSearchRequest
 
         if (Count > 0 && Order == GeoOrder.None && !IsAny)
         {
-            // COUNT without an order returns the nearest matches.
+            // With COUNT but neither ASC nor DESC, a geo search returns the nearest matches.
             Order = GeoOrder.NearestFirst;
         }
 

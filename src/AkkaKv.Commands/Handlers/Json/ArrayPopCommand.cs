@@ -24,7 +24,7 @@ internal static class ArrayPopCommand
         // RedisJSON treats a non-integer index as the last element.
         long index = path + 1 < context.Args.Count && DecimalNumber.TryParse(context.Args[path + 1], out long given) ? given : -1;
 
-        // The removal order differs from the reply order, so the elements' texts are buffered. Together they are no longer than the document.
+        // Buffer the JSON text of the popped elements, because they are removed in a different order than the reply lists them. The buffer never exceeds the size of the document.
         Span<long> results = request.NewResults();
         foreach (int match in request.Matches.InEditOrder())
         {
@@ -62,7 +62,7 @@ internal static class ArrayPopCommand
         && (request.Reply.RespVersion == 3 || request.Context.IsReplicated || request.Fail(JsonErrors.FormatNeedsResp3))
         && (format == ReplyFormat.Text || !JsonPath.IsLegacyText(request.PathAt(4)) || request.Fail(JsonErrors.FormatNeedsJsonPath));
 
-    /// <summary>The replication stream uses RESP2, and Redis refuses the FORMAT option in RESP2.</summary>
+    /// <summary>Propagates JSON.ARRPOP without its FORMAT option, because the replication stream uses RESP2, in which Redis refuses that option.</summary>
     private static void PropagateWithoutFormat(CommandContext context, ReadOnlySpan<byte> path, long index)
     {
         context.PropagateInstead(4);

@@ -107,7 +107,7 @@ internal static class SetCommand
         JsonMatches matches = request.Matches;
         ReadOnlySpan<int> order = matches.Count == 1 ? [0] : matches.OutermostInEditOrder();
 
-        // The old values are measured only if their size can affect the limit check.
+        // Check that the JSON document stays within its size limit. The size of the replaced values is subtracted only if that can change the outcome.
         long growth = order.Length * value.TextSize;
         if (order.Length > 1 || !editor.HasRoomFor(growth))
         {

@@ -55,7 +55,7 @@ internal static class SerializationCommands
             return;
         }
 
-        // Load under a temporary name first, so that a corrupt payload does not destroy the existing key.
+        // Load the RESTORE payload under a temporary key first, so that a corrupt payload does not destroy the existing key.
         Span<byte> name = stackalloc byte[NameLength];
         ChooseFreeName(context, name);
         context.Database.AddsSilently = true;
@@ -121,10 +121,7 @@ internal static class SerializationCommands
         context.NotifyOverwrite(context.Database, key, before);
     }
 
-    /// <summary>
-    /// Propagates an absolute expiry, so that replication delay does not extend it, and a payload that every replica can read. Redis and Valkey refuse each
-    /// other's versions, and have no common format for a hash with expiring fields.
-    /// </summary>
+    /// <summary>Propagates RESTORE with an absolute expiry time, so that replication delay does not extend the key's life, and with a payload that every replica can read. Redis and Valkey refuse each other's payload versions, and have no common format for a hash with expiring fields.</summary>
     private static void Propagate(CommandContext context, Entry entry, RestoreOptions options)
     {
         bool isRelative = entry.ExpireAtMs != Database.NoExpiry && !options.IsAbsolute;

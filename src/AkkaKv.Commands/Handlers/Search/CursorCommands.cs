@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Search;
 /// <summary>FT.CURSOR.</summary>
 internal static class CursorCommands
 {
-    /// <summary>FT.CURSOR READ has no timeout, because giving up in the middle of a batch of rows would close the cursor.</summary>
+    /// <summary>Runs FT.CURSOR READ. It has no timeout, because aborting in the middle of a batch of rows would close the cursor.</summary>
     public static void Read(CommandContext context)
     {
         (IndexCatalog indexes, string index, string user) = (context.Engine.Indexes, IndexName(context), OwnerOf(context));
@@ -20,7 +20,7 @@ internal static class CursorCommands
         context.Reply.Ok();
     }
 
-    /// <summary>The name of the user that owns the client's cursors.</summary>
+    /// <summary>The client's ACL user name, which identifies the owner of its FT.AGGREGATE cursors.</summary>
     public static string OwnerOf(CommandContext context) => context.Session.Account?.Name ?? "";
 
     private static string IndexName(CommandContext context) => context.FindIndex(2, SearchCommand.UnknownIndex).Definition.Name;

@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// <summary>The options shared by XADD and XTRIM, MAXLEN | MINID [= | ~] threshold [LIMIT count], plus XADD's other options and its id.</summary>
 internal struct TrimOptions
 {
-    // The default LIMIT of an approximate trim: the entries of this many full nodes, capped at DefaultEntriesMax.
+    // By default, an approximate stream trim removes at most as many entries as fit in this many stream nodes, and never more than <c>DefaultEntriesMax</c>.
     private const long DefaultNodes = 100;
     private const long DefaultEntries = 10_000;
     private const long DefaultEntriesMax = 1_000_000;
@@ -38,13 +38,13 @@ internal struct TrimOptions
     /// <summary>Whether XADD's id is "*", so that the server generates it.</summary>
     public bool IsAutomatic;
 
-    /// <summary>Whether XADD's id was given with its sequence number.</summary>
+    /// <summary>Whether the entry id given to XADD includes an explicit sequence number.</summary>
     public bool HasSequence;
 
     /// <summary>Whether the stream is trimmed.</summary>
     public readonly bool Trims => ThresholdArgument > 0;
 
-    /// <summary>Whether Redis 7.0 knows all options that were given, so that the command can be propagated with them.</summary>
+    /// <summary>Whether Redis 7.0 supports all options given to this XADD or XTRIM, so that the command can be propagated with them.</summary>
     public readonly bool IsKnownToRedis70 => Policy == PendingEntryDeletionPolicy.None && ProducerArgument == 0;
 
     /// <summary>Reads XADD's arguments up to the id; on failure the error is written.</summary>
@@ -212,7 +212,7 @@ internal struct TrimOptions
             return false;
         }
 
-        // A master propagates exactly the trim that it performed, so no default limit applies.
+        // A replicated command gets no default LIMIT, because the master propagates exactly the stream trim that it performed.
         if (context.IsReplicated)
         {
             return true;

@@ -11,7 +11,7 @@ internal static class ValueCondition
     /// <summary>The length of a digest: the 64 bits of XXH3 in hexadecimal.</summary>
     public const int DigestLength = 16;
 
-    /// <summary>The condition that a word names; <see cref="StringOptionFlags.None"/> for any other word.</summary>
+    /// <summary>Parses IFEQ, IFNE, IFDEQ or IFDNE; <see cref="StringOptionFlags.None"/> for any other word.</summary>
     public static StringOptionFlags Of(ReadOnlySpan<byte> word) =>
         Ascii.EqualsIgnoreCase(word, "IFEQ"u8) ? StringOptionFlags.IfEqual
         : Ascii.EqualsIgnoreCase(word, "IFNE"u8) ? StringOptionFlags.IfNotEqual
@@ -23,9 +23,7 @@ internal static class ValueCondition
     public static void WriteDigest(ReadOnlySpan<byte> value, Span<byte> digest) =>
         Utf8Formatter.TryFormat(XxHash3.HashToUInt64(value), digest, out _, new StandardFormat('x', DigestLength));
 
-    /// <summary>
-    /// Tests a value against the argument of the condition in <paramref name="flags"/>. False: the argument is no digest, and the error is written.
-    /// </summary>
+    /// <summary>Evaluates the IFEQ, IFNE, IFDEQ or IFDNE condition in <paramref name="flags"/> against a string value. If a digest argument has the wrong length, writes an error reply and returns false.</summary>
     public static bool TryTest(CommandContext context, StringOptionFlags flags, ReadOnlySpan<byte> argument, ReadOnlySpan<byte> value, out bool holds)
     {
         holds = false;

@@ -10,7 +10,7 @@ internal static class VectorArguments
 {
     private const int EfMax = 1_000_000;
 
-    /// <summary>A vector's length is computed in single precision. Half of the largest float leaves room for rounding in any order of summation.</summary>
+    /// <summary>The largest squared length allowed for a vector. Lengths are computed in single precision, and half of the largest float leaves room for rounding errors in any order of summation.</summary>
     private const double SquaredLengthMax = float.MaxValue / 2;
 
     public static ReadOnlySpan<byte> InvalidVector => "ERR invalid vector specification"u8;
@@ -48,7 +48,7 @@ internal static class VectorArguments
 
     public static bool TryReadEf(this CommandContext context, int index, out long ef) => context.TryReadBetween(index, 1, EfMax, "ERR invalid EF"u8, out ef);
 
-    /// <summary>Writes the error of a vector that does not fit a set, and returns false.</summary>
+    /// <summary>Writes the error reply for a vector whose number of dimensions differs from the vector set's, and returns false.</summary>
     public static bool RefuseDimensions(this CommandContext context, int given, VectorSetParameters shape)
     {
         context.Reply.Error($"ERR Vector dimension mismatch - got {given} but set has {shape.Dimensions}");

@@ -38,7 +38,7 @@ public readonly unsafe struct BloomView
     /// <summary>The width in bits of the item hashes that the Bloom filter uses.</summary>
     public int HashWidth => (_root->Options & BloomOptions.WideHash) != 0 ? 64 : 32;
 
-    /// <summary>Bytes that <see cref="WriteHeader"/> writes.</summary>
+    /// <summary>The length in bytes of the Bloom filter header that <see cref="WriteHeader"/> writes.</summary>
     public int HeaderLength => BloomHeader.Length + (LayerCount * BloomLayer.Length);
 
     internal BloomOptions Options => _root->Options;
@@ -53,9 +53,7 @@ public readonly unsafe struct BloomView
     /// <summary>Whether the Bloom filter reports an item as present. False positives occur at the filter's error rate.</summary>
     public bool Contains(ReadOnlySpan<byte> item) => Contains(BloomHash.Of(item, _root->Options));
 
-    /// <summary>
-    /// The bytes from <paramref name="offset"/>, counted across all bit arrays, to the end of that layer; empty if the offset is out of range.
-    /// </summary>
+    /// <summary>Treats the Bloom filter's bit arrays as one byte sequence, and returns the bytes from <paramref name="offset"/> to the end of the bit array that contains it; empty if the offset is out of range.</summary>
     public ReadOnlySpan<byte> DataFrom(long offset) => _root->Chain.From(offset);
 
     /// <summary>Writes the Bloom filter's header, which is everything but the bit arrays, in BF.SCANDUMP's format.</summary>
@@ -74,7 +72,7 @@ public readonly unsafe struct BloomView
 
     internal bool Contains(BloomHash hash)
     {
-        // The newest layer is the largest, so it most likely has the item.
+        // Check the Bloom filter's newest layer first: it is the largest, so it is the most likely to contain the item.
         var oldest = _root->Chain.Layers;
         for (var layer = _root->Chain.Newest; layer >= oldest; layer--)
         {

@@ -16,7 +16,7 @@ public readonly ref struct CountMinView
     /// </summary>
     public const int CountersMax = 500 * 1024 * 1024 / sizeof(uint);
 
-    /// <summary>The maximum number of rows. Every item is hashed once per row; the smallest allowed error probability needs 149.</summary>
+    /// <summary>The maximum number of rows of a count-min sketch, each of which costs one hash per item. The smallest allowed error probability needs only 149 rows.</summary>
     public const int DepthMax = 65_536;
 
     private readonly Span<byte> _bytes;
@@ -37,7 +37,7 @@ public readonly ref struct CountMinView
 
     internal Span<uint> Counters => MemoryMarshal.Cast<byte, uint>(_bytes[CountMinHeader.Size..]);
 
-    /// <summary>Whether a sketch of these dimensions is within the limits.</summary>
+    /// <summary>Whether a count-min sketch of this width and depth is within the size limits.</summary>
     public static bool Allows(long width, long depth) => width >= 1 && depth is >= 1 and <= DepthMax && width <= CountersMax / depth;
 
     /// <summary>The size in bytes of a count-min sketch with these dimensions, which must be within the limits.</summary>

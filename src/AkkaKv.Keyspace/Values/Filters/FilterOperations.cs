@@ -11,8 +11,7 @@ namespace AkkaKv.Keyspace.Values.Filters;
 internal abstract unsafe class FilterOperations<TShape>(string moduleName, int version) : ModuleOperations(moduleName, version), IMultiBlockValueOperations
     where TShape : unmanaged
 {
-    // The chunk size for migrating a larger filter to another server. RESTORE cannot carry the largest filters, and needs memory for several copies of its
-    // payload.
+    // A larger Bloom or cuckoo filter is migrated to another server in chunks of this size. RESTORE cannot carry the largest filters, and needs memory for several copies of its payload.
     private const int MovedChunkBytes = 1024 * 1024;
 
     /// <summary>The name of the command that loads a filter's header or one chunk of its data.</summary>
@@ -92,11 +91,11 @@ internal abstract unsafe class FilterOperations<TShape>(string moduleName, int v
         commands.Argument(entry.ExpireAtMs);
     }
 
-    /// <summary>Reads the next saved field of a filter, which must be a number of at most <paramref name="max"/>.</summary>
+    /// <summary>Reads the next field of a saved Bloom or cuckoo filter, which must be a number of at most <paramref name="max"/>.</summary>
     protected static ulong TakeAtMost(ModuleFields fields, ulong max) =>
         fields.TakeNumber() is var number && number <= max ? number : throw new InvalidDataException($"it has the number {number} where the limit is {max}");
 
-    /// <summary>The header that SCANDUMP returns first.</summary>
+    /// <summary>The header of a Bloom or cuckoo filter, as returned by the first SCANDUMP call.</summary>
     protected abstract byte[] HeaderOf(Entry entry);
 
     private static FilterLayerChain<TShape>* ChainOf(EntryBlock entry) => (FilterLayerChain<TShape>*)entry.ValueAddress;

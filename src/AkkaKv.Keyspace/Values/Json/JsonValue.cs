@@ -62,7 +62,7 @@ public readonly unsafe struct JsonValue
         JsonBinaryFormat.Float32 => (double)JsonBinaryFormat.Read<float>(_at),
         JsonBinaryFormat.UInt64 => (double)Unsigned,
 
-        // Both operands are exact, so the quotient is the double nearest to the decimal number.
+        // The stored digits and the power of ten are both exact as doubles, so their quotient is the double nearest to the original decimal number.
         >= JsonBinaryFormat.Decimal => JsonBinaryFormat.Read<int>(_at) / PowersOfTen[*_at - JsonBinaryFormat.Decimal],
         _ => (double)Integer,
     };
@@ -70,7 +70,7 @@ public readonly unsafe struct JsonValue
     /// <summary>The content of a <see cref="JsonKind.String"/>, without quotes and escapes.</summary>
     public ReadOnlySpan<byte> Text => JsonBinaryFormat.TextOf(_at);
 
-    /// <summary>The number of elements or members; 0 for any other kind. Those of a packed container are counted again each time.</summary>
+    /// <summary>The number of elements of a JSON array or members of a JSON object; 0 for a scalar. In the packed form the count is not stored, so each call scans the value.</summary>
     public int Count
     {
         get
@@ -117,7 +117,7 @@ public readonly unsafe struct JsonValue
 
     private static ReadOnlySpan<double> PowersOfTen => [1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15];
 
-    /// <summary>An element of an array; no value if there is none at this index.</summary>
+    /// <summary>Gets an element of a JSON array; <c>default</c> (no value) if the index is out of range.</summary>
     public JsonValue ElementAt(int index)
     {
         Debug.Assert(Kind == JsonKind.Array);
@@ -136,7 +136,7 @@ public readonly unsafe struct JsonValue
         return index == 0 && element < end ? new JsonValue(element) : default;
     }
 
-    /// <summary>Finds a member of an object.</summary>
+    /// <summary>Finds a member of a JSON object by name.</summary>
     /// <param name="name">The member's name, without escapes.</param>
     /// <param name="position">The member's position in the object; see <see cref="JsonChild.Position"/>.</param>
     /// <param name="value">The value of the member that was found.</param>
@@ -157,7 +157,7 @@ public readonly unsafe struct JsonValue
             var candidate = JsonBinaryFormat.TextOf(member);
             member += JsonBinaryFormat.SizeOf(member);
 
-            // Names of one length often share a prefix, so their last byte tells them apart soonest.
+            // Compare the last byte first: JSON member names of equal length often share a prefix, so a mismatch most likely shows at the end.
             if (candidate.Length == name.Length && (name.IsEmpty || (member[-1] == name[^1] && candidate.SequenceEqual(name))))
             {
                 (position, value) = (index, new JsonValue(member));

@@ -61,7 +61,7 @@ public readonly unsafe ref struct SortedSetView
         return at < 0 ? -1 : PackedSortedSet.RankOf(_pack, at);
     }
 
-    /// <summary>The elements from a rank on, at most <paramref name="count"/>, upwards or downwards.</summary>
+    /// <summary>Enumerates at most <paramref name="count"/> elements of the sorted set, starting at a rank, in ascending or descending order.</summary>
     public SortedSetEnumerator Walk(long rank, long count, bool downwards)
     {
         if (count <= 0 || rank < 0 || rank >= Count)
@@ -110,10 +110,7 @@ public readonly unsafe ref struct SortedSetView
         return new RankRange(first, behind - first);
     }
 
-    /// <summary>
-    /// The elements whose member is in a range. The result is well defined only if all scores are equal. Otherwise it matches Redis for compact sorted sets:
-    /// find the first match from below (from above if <paramref name="downwards"/>), and continue while in range.
-    /// </summary>
+    /// <summary>The ranks of the sorted set's members in a lexicographic range. The result is well defined only if all scores are equal. If they differ, a listpack-encoded set behaves as in Redis: the result starts at the first match from the low end (the high end if <paramref name="downwards"/>) and stops at the first member outside the range.</summary>
     public RankRange InRange(LexMemberRange range, bool downwards = false)
     {
         if (range.IsEmpty)

@@ -12,10 +12,10 @@ public readonly record struct IdempotencyState(int DurationSeconds, int MaxSize,
     /// <summary>Redis's default for both idempotency limits: the duration in seconds and the ids per producer.</summary>
     public const int DefaultLimit = 100;
 
-    /// <summary>The largest <see cref="DurationSeconds"/>.</summary>
+    /// <summary>The upper limit for <see cref="DurationSeconds"/>, the time for which an idempotent XADD id is kept.</summary>
     public const int DurationLimit = 86_400;
 
-    /// <summary>The largest <see cref="MaxSize"/>.</summary>
+    /// <summary>The upper limit for <see cref="MaxSize"/>, the number of idempotent XADD ids kept per producer.</summary>
     public const int SizeLimit = 10_000;
 
     /// <summary>Whether the stream has its own idempotency limits instead of the server's.</summary>

@@ -2,15 +2,15 @@ using AkkaKv.Keyspace.Values.Sketches;
 
 namespace AkkaKv.Keyspace.Values.TDigests;
 
-/// <summary>Adds a batch to the centroids of a merging t-digest (Dunning and Ertl), with the size limit that Redis uses.</summary>
+/// <summary>Merges a batch of new centroids into a merging t-digest (Dunning and Ertl), with the same limit on centroid size as Redis.</summary>
 internal static class CentroidMerge
 {
-    /// <summary>How many centroids the next batch may have.</summary>
+    /// <summary>The maximum number of centroids that can be merged into the t-digest in the next batch.</summary>
     public static int BatchLimit(in TDigestHeader head, int count) => Math.Max(1, head.Capacity - 1 - count);
 
     /// <summary>Merges a sorted batch into a t-digest's centroids, and returns the new number of centroids.</summary>
     /// <param name="head">The digest's header, which is brought up to date.</param>
-    /// <param name="centroids">The digest's centroids, with room for exactly the batch after them.</param>
+    /// <param name="centroids">The t-digest's centroids, followed by exactly as many unused elements as the batch has centroids.</param>
     /// <param name="batch">The centroids to add, ordered by mean; not empty.</param>
     public static int Add(ref TDigestHeader head, Span<Centroid> centroids, ReadOnlySpan<Centroid> batch)
     {
@@ -23,7 +23,7 @@ internal static class CentroidMerge
         var scale = head.Compression / (2 * Math.PI * total * PortableMath.Log(total));
         var count = Combine(centroids, total, scale);
 
-        // A tiny compression with a huge weight can leave more centroids than Redis could load.
+        // With a tiny t-digest compression parameter and a huge total weight, more centroids can remain than Redis could load. Merge more aggressively until they fit.
         while (count >= head.Capacity - 1)
         {
             count = Combine(centroids[..count], total, scale /= 2);
@@ -65,10 +65,7 @@ internal static class CentroidMerge
         return weight;
     }
 
-    /// <summary>
-    /// Combines neighbouring centroids from left to right. A centroid absorbs the next one as long as their weight times <paramref name="scale"/> stays within
-    /// q(1 - q), for the quantile q at both of its edges. So centroids are small near the ends, and the first and the last are never combined.
-    /// </summary>
+    /// <summary>Merges neighbouring t-digest centroids from left to right. Two are merged if their combined weight times <paramref name="scale"/> is at most q(1 - q), for the quantile q at each edge of the merged centroid. This keeps centroids small near the extremes, and the first and last are never merged.</summary>
     private static int Combine(Span<Centroid> centroids, double total, double scale)
     {
         var count = 0;

@@ -4,15 +4,10 @@ namespace AkkaKv.Keyspace.Values.Types;
 /// Everything that the server does with a value without knowing its type. There is one stateless instance per <see cref="DataType"/>, in
 /// <see cref="ValueTypes"/>. No operation has a default, so a type that lacks one does not compile.
 /// </summary>
-/// <remarks>
-/// A value that lies in its key's block is freed, measured, copied and defragmented as bytes. A type whose values have further blocks also implements
-/// <see cref="IMultiBlockValueOperations"/>, and <see cref="IIncrementalSaveOperations"/> if snapshots visit them in parts. A type that Redis has as a module
-/// derives from <see cref="ModuleOperations"/>, which adds loading; the others implement <see cref="ICollectionOperations"/> for the reader of Redis's own
-/// encodings.
-/// </remarks>
+/// <remarks>A value stored in the same allocation as its key is freed, measured, copied and defragmented as plain bytes. A type whose values need further allocations also implements <see cref="IMultiBlockValueOperations"/>, and <see cref="IIncrementalSaveOperations"/> if snapshots save its values incrementally. A type that Redis provides through a module derives from <see cref="ModuleOperations"/>, which adds loading from an RDB; the other types implement <see cref="ICollectionOperations"/>, through which the RDB reader builds them.</remarks>
 public abstract class TypeOperations
 {
-    /// <summary>Redis frees a value of more allocations than this in its background thread (lazyfree.c).</summary>
+    /// <summary>Redis frees a value in its background thread if the value consists of more than this number of allocations (lazyfree.c).</summary>
     public const long LazyFreeThreshold = 64;
 
     /// <summary>The type's number in the header of an entry.</summary>
@@ -21,12 +16,10 @@ public abstract class TypeOperations
     /// <summary>The name that TYPE answers and SCAN … TYPE takes.</summary>
     public abstract ReadOnlySpan<byte> Name { get; }
 
-    /// <summary>
-    /// Whether Redis's COPY takes values of this type. If not, a Redis that replicates this server or loads its append-only file would skip the command.
-    /// </summary>
+    /// <summary>Whether Redis's COPY command supports values of this type. If not, a Redis that replicates this server or loads its append-only file would skip a propagated COPY.</summary>
     public virtual bool IsCopiedByRedis => true;
 
-    /// <summary>The number that Redis has for the type in memory; a value's digest begins with it.</summary>
+    /// <summary>Redis's internal object type number for this data type. A value's DEBUG DIGEST starts from that number.</summary>
     internal abstract uint RedisNumber { get; }
 
     /// <summary>What OBJECT ENCODING answers: the encoding that Redis 7.0 would have chosen.</summary>

@@ -41,13 +41,13 @@ internal sealed class AofStream
     /// <summary>The writer that writes and fsyncs the stream to the append-only file.</summary>
     public AofWriter Writer => _writer;
 
-    /// <summary>The offset of the last byte of the stream.</summary>
+    /// <summary>The offset of the end of the command stream to the append-only file, including bytes that are not yet written.</summary>
     public long EndOffset => _queue.EndOffset;
 
     /// <summary>The number of bytes that wait to be written to the append-only file.</summary>
     public long WaitingBytes => _queue.EndOffset - _writer.Written;
 
-    /// <summary>The memory used by the unwritten part of the stream, in bytes.</summary>
+    /// <summary>The memory, in bytes, used by commands that are waiting to be written to the append-only file.</summary>
     public long MemoryUsage => _queue.MemoryUsage;
 
     /// <summary>The stream offset up to which writes may be acknowledged.</summary>
@@ -59,7 +59,7 @@ internal sealed class AofStream
     /// <summary>The offset up to which the append-only file's stream is known to survive a loss of power.</summary>
     public long DurableOffset => _writer.Fsynced is var fsynced && !HasUnrepairedFsyncFailure ? fsynced : 0;
 
-    /// <summary>Whether the time of commands is noted (<c>aof-timestamp-enabled</c>).</summary>
+    /// <summary>Whether timestamp annotations are written to the append-only file (<c>aof-timestamp-enabled</c>).</summary>
     public bool HasTimestamps { get; set; }
 
     /// <summary>Whether writes must be fsynced before any reply is sent.</summary>
@@ -101,9 +101,7 @@ internal sealed class AofStream
         }
     }
 
-    /// <summary>
-    /// Appends the replication position of the data so far. Later commands are not written before the next position, so that the file always ends with one.
-    /// </summary>
+    /// <summary>Appends a line with the current replication position to the append-only file. From then on, commands are held back until the next position line follows them, so that the file always ends with a position.</summary>
     public void AppendPosition(in AofPosition position)
     {
         if (position == _position && _notedAt == _queue.EndOffset)
@@ -119,7 +117,7 @@ internal sealed class AofStream
         _writer.Release(_notedAt);
     }
 
-    /// <summary>After each keyspace message, wakes the append-only file's writer if there are new bytes.</summary>
+    /// <summary>Wakes the append-only file's writer if there are new bytes to write. Called each time the keyspace actor has handled a message.</summary>
     public void EndTurn()
     {
         if (_wokenAt == _queue.EndOffset || _writer.Written == _queue.EndOffset)
@@ -131,10 +129,7 @@ internal sealed class AofStream
         _writer.Wake();
     }
 
-    /// <summary>
-    /// Continues the stream in another file. If the old file ends with a replication position, the new one repeats and fsyncs it before <paramref name="done"/>
-    /// is called. A base records no position, so the files that remain after a rewrite would otherwise have none.
-    /// </summary>
+    /// <summary>Switches to a new append-only file. If the old file ends with a replication position, that position is written to the new file and fsynced before <paramref name="done"/> is called. The AOF's base snapshot has no position, so otherwise none would be left after a rewrite.</summary>
     /// <param name="open">Creates the new append-only file. If this function throws, the old file stays in use.</param>
     /// <param name="done">Called on the writer's thread after the switch of files, with an error text or null.</param>
     public void SwitchTo(Func<IAofFile> open, Action<string?> done)

@@ -108,11 +108,11 @@ internal sealed class AofTarget : IFuzzTarget
         }
         catch (AofFormatException)
         {
-            // Most fuzz inputs are not valid AOF manifests.
+            // A rejected manifest is not a finding: most fuzz inputs are not valid AOF manifests.
         }
     }
 
-    /// <summary>The length of the file's valid prefix and its number of keys; null if it is refused.</summary>
+    /// <summary>Replays the input as an append-only file. Returns the length of its valid prefix and the number of keys loaded, or null if the file is rejected as corrupt.</summary>
     private (long End, long Keys)? Replay(ReadOnlySpan<byte> input)
     {
         _file.SetLength(0);

@@ -8,8 +8,8 @@ namespace AkkaKv.Proof.Soak.Reporting;
 /// <param name="Acknowledged">Additions to lists and sets that were acknowledged.</param>
 /// <param name="Lost">The number of acknowledged additions that were lost during a failover.</param>
 /// <param name="Safe">Additions that all replicas had when they were acknowledged; none of them may be lost.</param>
-/// <param name="Stretches">Stretches of history between failovers whose linearizability was checked.</param>
-/// <param name="Undecided">The number of stretches whose linearizability check was abandoned at the search limit.</param>
+/// <param name="Stretches">The number of history segments (between failovers) that were checked for linearizability.</param>
+/// <param name="Undecided">The number of history segments (between failovers) whose linearizability check was abandoned because it reached the search limit.</param>
 /// <param name="Violations">The violations that the history checks found.</param>
 internal sealed record HistoryCheckResult(int Acknowledged, int Lost, int Safe, int Stretches, int Undecided, IReadOnlyList<Violation> Violations)
 {
@@ -49,7 +49,7 @@ internal sealed record HistoryCheckResult(int Acknowledged, int Lost, int Safe, 
         }
         return new HistoryCheckResult(acknowledged, lost, safe.Acknowledged, stretches, undecided, violations);
 
-        // Counters are read at replicas too, which may be behind.
+        // Exclude reads of counters from the linearizability check, because they may have been answered by a lagging replica.
         bool IsAnsweredByTheMaster(Operation operation) =>
             operation.Kind != OperationKind.Read || WorkloadPlan.Registers.Contains(operation.Key);
     }

@@ -120,7 +120,7 @@ internal sealed class ScriptWorkload : IWorkload
     {
         if (_loadedOn != client.Connection)
         {
-            // Each connection has its own script, so that another client's SCRIPT LOAD cannot hide a lost one.
+            // Each connection loads a different script, so that another client's SCRIPT LOAD cannot hide that the server has lost this connection's script.
             string script = string.Create(CultureInfo.InvariantCulture, $"return redis.call('INCR', KEYS[1]) and {client.Connection}");
             if (await client.AskAsync("SCRIPT", "LOAD", script) is not { IsError: false } digest)
             {

@@ -2,8 +2,8 @@ namespace AkkaKv.Simulation.Workloads.Search;
 
 /// <summary>The states that one key may have had in the committed data during a search.</summary>
 /// <param name="Versions">The document versions that the key may hold.</param>
-/// <param name="MayBeMissing">Whether the key may hold no document.</param>
-/// <param name="MayChange">Whether the search may see more than one write to the key.</param>
+/// <param name="MayBeMissing">Whether it is possible that the key holds no document at some time during the search.</param>
+/// <param name="MayChange">Whether the search may observe the result of more than one write to the key, so that the key's value is not certain.</param>
 internal sealed record KeyStates(List<DocumentVersion> Versions, bool MayBeMissing, bool MayChange)
 {
     /// <summary>The document that the key certainly holds throughout the search; null if there is none.</summary>
@@ -13,16 +13,14 @@ internal sealed record KeyStates(List<DocumentVersion> Versions, bool MayBeMissi
 /// <summary>The writes to one indexed key.</summary>
 internal sealed class IndexedKey(WorkloadContext context, string name)
 {
-    /// <summary>The first entry represents the time before the key existed.</summary>
+    /// <summary>The writes to the key, in order. The first is an artificial deletion that stands for the time before the key existed.</summary>
     private readonly List<DocumentVersion> _writes = [new(0, default) { IsDeletion = true, Confirmed = default(OrderedTimestamp) }];
 
     public string Name => name;
 
     public void Add(DocumentVersion write) => _writes.Add(write);
 
-    /// <summary>
-    /// The states that the key may have had during a search that ends now. A write with an unknown outcome may be executed at any later time.
-    /// </summary>
+    /// <summary>The states that the key may have had between the start of a search and now. A write with an unknown outcome counts as possibly taking effect at any time after it was sent.</summary>
     public KeyStates StatesSince(OrderedTimestamp began)
     {
         var settled = _writes.FindLast(write => write.Confirmed?.Order < began.Order && !context.MayHaveLostSince(write.Sent.Ms));

@@ -12,7 +12,7 @@ internal static class FilterTestHelpers
     /// <summary>Consecutive numbers from <paramref name="first"/>, for use as filter items.</summary>
     public static string[] Numbers(int first, int count) => [.. Enumerable.Range(first, count).Select(number => $"{number}")];
 
-    /// <summary>Bytes given in hexadecimal, as the text of an argument.</summary>
+    /// <summary>Decodes hexadecimal digits into a string with one character per byte, for use as a command argument.</summary>
     public static string Bytes(string hex) => Encoding.Latin1.GetString(Convert.FromHexString(hex.Replace(" ", "", StringComparison.Ordinal)));
 
     public static string AsArgument(this RespValue value) => Encoding.Latin1.GetString(value.Bytes);

@@ -39,7 +39,7 @@ internal sealed class TestNode : IDisposable
     /// <summary>The default connection, opened on first use.</summary>
     public TestClient Client => _client ??= Connect();
 
-    /// <summary>The propagated commands since the last call, the first SELECT 0 left out.</summary>
+    /// <summary>Takes the commands that were propagated since this property was last read, omitting SELECT 0.</summary>
     public string[] Propagated => [.. Replication.TakePropagated().Where(command => command != "SELECT 0")];
 
     public TestClient Connect()

@@ -76,7 +76,7 @@ public sealed class ImportMemoryTests : IDisposable
         Assert.True(_target.Store[0].Find("hello"u8).Exists);
     }
 
-    /// <summary>Fills the target with two megabytes of its own keys, and leaves room for 200 kB more.</summary>
+    /// <summary>Fills the slot move's target node with two megabytes of its own keys, and sets <c>maxmemory</c> to leave room for 200 kB more.</summary>
     private void Fill(string policy)
     {
         for (int i = 0; i < 2000; i++)

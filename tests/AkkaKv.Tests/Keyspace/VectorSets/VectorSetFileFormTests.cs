@@ -10,7 +10,7 @@ namespace AkkaKv.Tests.Keyspace.VectorSets;
 
 public sealed class VectorSetFileFormTests
 {
-    // The DUMP of Redis 8.8 after the changes that the first test makes.
+    // Redis 8.8's DUMP payload, in Base64, of the unquantized vector set that this class's first test builds.
     private const string Floats =
         """
         B4G95y2iux60AAIFAgYCRAACAgUCZTYFAAUU/PtcP/z7XD6oUhO+/PvcvqhSEz0CCgIHAoABAAAAAgQCCAIGAgUCAgIEAoE/Va82AAAAAgKBGQISAkDebEsFAmU1BQd7Im4iOjV9BRSmvmQ/MT+JPgAAAADr/ra+

@@ -273,7 +273,7 @@ public sealed class AofStreamTests
         stream.End();
     }
 
-    /// <summary>The file without its checksum lines; every byte must be covered by a valid one.</summary>
+    /// <summary>Returns the content of an append-only file without its checksum lines, and asserts that a valid checksum covers every byte.</summary>
     private static string Commands(byte[] file)
     {
         var text = new StringBuilder();

@@ -33,7 +33,7 @@ internal sealed class IndexedStore : IDisposable
 
     public static byte[] Bytes(string text) => Encoding.Latin1.GetBytes(text);
 
-    /// <summary>The field's number is set by <see cref="Schema"/>.</summary>
+    /// <summary>Creates a TEXT field. Its position in the schema is assigned later by <see cref="Schema"/>.</summary>
     public static TextField Text(string name) => new() { Number = 0, Name = name, Identifier = name };
 
     public static TagField Tag(string name) => new() { Number = 0, Name = name, Identifier = name, Separator = (byte)',' };
@@ -138,7 +138,7 @@ internal sealed class IndexedStore : IDisposable
         return found;
     }
 
-    /// <summary>The keys that match, sorted and joined by blanks.</summary>
+    /// <summary>Runs a search query, and returns the matching keys, sorted and separated by spaces.</summary>
     public string Find(string query) => string.Join(' ', Run(Parse(query)).Select(found => found.Key).Order(StringComparer.Ordinal));
 
     public int StepsOf(string query, string? vector = null)

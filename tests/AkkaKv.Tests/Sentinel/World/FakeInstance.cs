@@ -26,7 +26,7 @@ internal sealed class FakeInstance(SentinelGroupSimulation world, int port)
     /// <summary>The instance reports that it could not execute all of its master's stream.</summary>
     public bool MayDiffer { get; set; }
 
-    /// <summary>The instance's report as a quorum member; null: there is no quorum.</summary>
+    /// <summary>The quorum state that the fake data node reports to the sentinels; null if its shard does not use a quorum.</summary>
     public QuorumReport? Quorum { get; set; }
 
     /// <summary>As a master, the instance reports that it refuses writes because it has no lease.</summary>
@@ -41,7 +41,7 @@ internal sealed class FakeInstance(SentinelGroupSimulation world, int port)
 
     public int Priority { get; set; } = 100;
 
-    /// <summary>The sentinel that sent each INFO request that the instance has answered.</summary>
+    /// <summary>The senders (sentinels) of the INFO requests that this instance has answered, one entry per request.</summary>
     public List<string> InfoAskers { get; } = [];
 
     /// <summary>The downtime that the instance reports while its link to its master is down.</summary>

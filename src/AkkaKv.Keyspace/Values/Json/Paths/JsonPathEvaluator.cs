@@ -9,7 +9,7 @@ public sealed class JsonPathEvaluator
 {
     private const int KeptTerms = 1024;
 
-    /// <summary>The depth value that is passed while a filter's operand is evaluated. It means that no location is tracked.</summary>
+    /// <summary>A special nesting depth, passed while the operand of a JSON path filter is evaluated. It means that the locations of values are not tracked.</summary>
     private const int InTerm = -1;
 
     private readonly JsonPathStepBudget _budget = new();
@@ -25,19 +25,19 @@ public sealed class JsonPathEvaluator
     /// <summary>Creates a JSON path evaluator that has no document yet.</summary>
     public JsonPathEvaluator() => _comparison = new FilterComparison(_budget);
 
-    /// <summary>The values that the last path selected.</summary>
+    /// <summary>The values matched by the JSON path that was evaluated last.</summary>
     public JsonMatches Matches { get; } = new();
 
-    /// <summary>Why the last evaluation was aborted.</summary>
+    /// <summary>Why the last JSON path evaluation was aborted.</summary>
     public JsonPathFailure Failure => _budget.Failure;
 
     /// <inheritdoc cref="JsonPathStepBudget.StepsSpent"/>
     internal long StepsSpent => _budget.StepsSpent;
 
-    /// <summary>Switches to the first document of a command. All paths that follow share one budget of steps.</summary>
+    /// <summary>Starts evaluating a command's JSON paths on its first document. All paths of the command share one work limit, counted in evaluation steps.</summary>
     /// <param name="document">The root value of the JSON document.</param>
     /// <param name="isLimited">False for paths that another server has accepted, and which must therefore be evaluated whatever they cost.</param>
-    /// <param name="stepsBase">The base allowance of evaluation steps, in addition to those that the document's size allows.</param>
+    /// <param name="stepsBase">The number of JSON path evaluation steps allowed for any document. Larger documents get additional steps.</param>
     public void Begin(JsonValue document, bool isLimited = true, long stepsBase = JsonPathLimits.StepsBase)
     {
         _document = document;
@@ -45,7 +45,7 @@ public sealed class JsonPathEvaluator
         _comparison.Begin();
     }
 
-    /// <summary>Switches to a further document of the same command, which adds only its size to the budget.</summary>
+    /// <summary>Switches to the next JSON document of the same command. The command's budget of evaluation steps grows by the allowance for the document's size; the base allowance is not granted again.</summary>
     public void Continue(JsonValue document)
     {
         _document = document;
@@ -73,9 +73,7 @@ public sealed class JsonPathEvaluator
     /// </summary>
     public void SelectParent(JsonPath path) => SelectDefinite(path, withLocations: true, isParent: true);
 
-    /// <summary>
-    /// Charges a command's work on its path matches to the step budget. Returns false and sets <see cref="Failure"/> if the budget is exhausted.
-    /// </summary>
+    /// <summary>Counts the work that a command does on a JSON path's matches against the command's work limit. Returns false and sets <see cref="Failure"/> if the limit is exceeded.</summary>
     public bool TrySpend(long steps) => _budget.TrySpend(steps);
 
     /// <summary>Releases the JSON path evaluator's oversized buffers.</summary>
@@ -113,7 +111,7 @@ public sealed class JsonPathEvaluator
         return child.Exists;
     }
 
-    /// <summary>A JSON path of only single names and indexes needs no work limit, because it takes no more steps than the document is deep.</summary>
+    /// <summary>Evaluates a JSON path in which each segment is a single name or index. No work limit is needed, because such a path visits at most one value per nesting level.</summary>
     private void SelectDefinite(JsonPath path, bool withLocations, bool isParent)
     {
         Matches.Clear();
@@ -131,7 +129,7 @@ public sealed class JsonPathEvaluator
         Matches.Add(value, _location.AsSpan(0, withLocations ? depth : 0));
     }
 
-    /// <summary>Applies the JSON path's steps, from node <paramref name="at"/> on, to <paramref name="value"/>.</summary>
+    /// <summary>Evaluates the rest of the JSON path against <paramref name="value"/>, starting with the path segment at index <paramref name="at"/>.</summary>
     private void Walk(int at, JsonValue value, int depth)
     {
         if (!_budget.TrySpend(1))
@@ -145,7 +143,7 @@ public sealed class JsonPathEvaluator
             return;
         }
 
-        // A scalar JSON value has no children, so no path step selects anything in it, not even a filter.
+        // A scalar JSON value has no children, so the rest of the JSON path cannot match anything, even if it starts with a filter.
         if (!value.IsContainer)
         {
             return;
@@ -194,7 +192,7 @@ public sealed class JsonPathEvaluator
         int passed = 0;
         for (long position = ClampIndex(step.First, count); position < end && !_budget.HasFailed; position += step.Number)
         {
-            // An array that may be packed is traversed once, instead of being searched for each selected element.
+            // A small array may be in the packed form, which has no random access. Enumerate it once instead of scanning from the start for each selected element.
             for (; count <= JsonBinaryFormat.PackedMax && passed <= position; passed++)
             {
                 elements.MoveNext();
@@ -273,7 +271,7 @@ public sealed class JsonPathEvaluator
         return holds;
     }
 
-    /// <summary>A term may have several values. A comparison holds if it does for any pair of them, and <c>!=</c> is the negation of <c>==</c>.</summary>
+    /// <summary>Evaluates a comparison in a JSON path filter. Each operand may have several values, and the comparison holds if it holds for any pair of them; <c>!=</c> is the negation of <c>==</c>.</summary>
     private bool Compares(in PathNode condition, int leftStart, int leftCount, JsonValue current)
     {
         bool isNegated = condition.Kind == PathNodeKind.NotEqual;
