@@ -36,8 +36,7 @@ internal readonly unsafe struct EntryBlock
     private const byte ExpirySpaceFlag = 1;
     private const byte WideFlag = 2;
 
-    // An entry's header has a short and a wide form. Each flag mask below includes the Wide flag, because the short form uses the same bits for the size of the
-    // entry's memory block.
+    // An entry's header has a short and a wide form. The masks for the LongKey and Outlined flags include the Wide flag, because in the short form their bits hold the size of the entry's memory block.
     private const byte LongKeyFlags = WideFlag | 4;
     private const byte OutlinedFlags = WideFlag | 8;
     private const byte NarrowSizeMask = 0xFC;
@@ -303,7 +302,7 @@ internal readonly unsafe struct EntryBlock
     /// <summary>Changes the capacity of an out-of-line value.</summary>
     public void ResizeOutlined(NativeHeap heap, long capacity) => SetOutlinedAddress(heap.ResizeLarge(ValueAddress, capacity));
 
-    /// <summary>Whether a reader holds the value, so that its bytes must not change; see <see cref="SharedValue"/>.</summary>
+    /// <summary>Whether the value's buffer is shared with a reader, so that it must not be modified in place; see <see cref="SharedValue"/>.</summary>
     public bool IsShared => IsOutlined && LargeBlock.IsShared(LargeBlock.Of(ValueAddress));
 
     /// <summary>Copy on write: call before changing the value's bytes. Readers keep the old bytes, and the entry gets a copy.</summary>

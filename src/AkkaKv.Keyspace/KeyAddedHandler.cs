@@ -1,4 +1,4 @@
 namespace AkkaKv.Keyspace;
 
-/// <summary>Handles the creation of a key. It must not access the store.</summary>
+/// <summary>A callback for when a key is added to a database. The callback must not access the key store.</summary>
 public delegate void KeyAddedHandler(Database database, ReadOnlySpan<byte> key);

@@ -9,7 +9,7 @@ public sealed class ReplyScanner
     // The usual maximum nesting depth of a reply. Only JSON documents and the results of scripts nest deeper.
     private const int UsualDepthMax = 16;
 
-    // Replies still to come on each nesting level.
+    // For each nesting level of the reply being scanned, the number of items that are still to come.
     private long[] _left = new long[UsualDepthMax];
     private int _depth;
     private long _payloadLeft;
@@ -32,11 +32,7 @@ public sealed class ReplyScanner
         _attributed = false;
     }
 
-    /// <summary>
-    /// Scans from <paramref name="position"/>. <see cref="ParseStatus.Ok"/>: a reply ends at the new position; it may have begun in an earlier call.
-    /// <see cref="ParseStatus.NeedMore"/>: the bytes before the new position belong to an unfinished reply and may be forwarded. The rest, at most one partial
-    /// line, must be passed again with more bytes.
-    /// </summary>
+    /// <summary>Scans for the end of a RESP reply, advancing <paramref name="position"/>. Returns <see cref="ParseStatus.Ok"/> if a reply, possibly begun in an earlier call, ends at the new position. Returns <see cref="ParseStatus.NeedMore"/> if the reply is unfinished: the bytes before the new position may be forwarded, and the rest, at most one partial line, must be passed again with more bytes.</summary>
     public ParseStatus Scan(ReadOnlySpan<byte> bytes, ref int position)
     {
         while (true)
@@ -99,7 +95,7 @@ public sealed class ReplyScanner
         }
     }
 
-    /// <summary>An attribute precedes a reply without being one, so its nesting level expects one more item.</summary>
+    /// <summary>Expects one more item on the current nesting level, because a RESP3 attribute comes in addition to the reply that it annotates.</summary>
     private void MakeRoomForAttribute()
     {
         if (_depth > 0)
@@ -119,7 +115,7 @@ public sealed class ReplyScanner
         return _depth < _left.Length;
     }
 
-    /// <summary>Counts one complete reply; true when that completes the reply at the top level.</summary>
+    /// <summary>Counts one fully scanned RESP item. Returns true if it completes the top-level reply.</summary>
     private bool CompleteOne()
     {
         while (_depth > 0)

@@ -38,7 +38,7 @@ public abstract record ReplicaInput
         public static readonly SnapshotSent Instance = new();
     }
 
-    /// <summary>Some bytes of the snapshot were sent, so the replica is alive although it is silent.</summary>
+    /// <summary>More of the snapshot was sent to the replica. This counts as a sign of life, although the replica itself sends nothing.</summary>
     public sealed record SnapshotProgressed : ReplicaInput
     {
         public static readonly SnapshotProgressed Instance = new();
@@ -54,7 +54,7 @@ public abstract record ReplicaInput
     public sealed record ReplicaAckReceived(long Offset) : ReplicaInput;
 
     /// <summary>A timer tick for the replica's session, with the replica's current lag.</summary>
-    /// <param name="LagBytes">Bytes that are in the history but not yet taken by the network for this replica.</param>
+    /// <param name="LagBytes">The number of bytes of the replication stream that have not yet been sent to this replica.</param>
     /// <param name="IsOverrun">Whether the next bytes that the replica needs have been dropped (<see cref="ReplicationCursor.IsOverrun"/>).</param>
     public sealed record ReplicaSessionTick(long LagBytes, bool IsOverrun) : ReplicaInput;
 }

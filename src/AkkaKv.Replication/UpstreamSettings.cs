@@ -13,10 +13,8 @@ namespace AkkaKv.Replication;
 /// <param name="TimeoutMs">repl-timeout: a master that is silent for this time, in any state, is considered dead.</param>
 /// <param name="RetryMinMs">The delay before the first reconnect to the master after a failure; it doubles with each further failure.</param>
 /// <param name="RetryMaxMs">The longest delay between attempts to reconnect to the master. Redis's fixed delay is one second.</param>
-/// <param name="RetrySpread">
-/// Jitter: the fraction, 0 to 1, by which all pauses are extended. Each replica picks it at random, so that a master's replicas do not reconnect together.
-/// </param>
-/// <param name="Takeover">Whether the other node is asked to take over (PSYNC … FAILOVER), until it has answered once.</param>
+/// <param name="RetrySpread">The jitter for reconnecting to the master: the fraction, 0 to 1, by which all retry delays are extended. Each replica picks it at random, so that a master's replicas do not reconnect together.</param>
+/// <param name="Takeover">Whether this node asks its new master to take over the master role, with PSYNC … FAILOVER. The request is repeated until it has been answered once.</param>
 /// <param name="AckPeriodMs">How often the applied offset is confirmed without being asked.</param>
 public sealed record UpstreamSettings(
     string Host,
@@ -33,9 +31,7 @@ public sealed record UpstreamSettings(
     TakeoverRequest Takeover = TakeoverRequest.None,
     long AckPeriodMs = 1_000)
 {
-    /// <summary>
-    /// The <see cref="HashSeedFingerprint"/> of this node's data. If empty, a partial resynchronisation is allowed whatever the master's seed is.
-    /// </summary>
+    /// <summary>The <see cref="HashSeedFingerprint"/> of this node's data. If empty, a partial resynchronisation is allowed even if the master uses a different hash seed.</summary>
     public string HashSeedMark { get; init; } = "";
 
     /// <summary>The shard that this node belongs to, in a cluster of several; else empty.</summary>
@@ -44,7 +40,7 @@ public sealed record UpstreamSettings(
     /// <summary>The cluster id that this node reports, so that a master of another cluster refuses it; empty for none.</summary>
     public string ClusterId { get; init; } = "";
 
-    /// <summary>The password for a master that refuses <see cref="Password"/>; empty for none.</summary>
+    /// <summary>The previous password, which the replica tries if the master refuses <see cref="Password"/>; empty for none.</summary>
     public string PreviousPassword { get; init; } = "";
 
     /// <summary>A copy of the settings with another login.</summary>

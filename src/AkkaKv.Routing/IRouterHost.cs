@@ -8,7 +8,7 @@ public interface IRouterHost
     /// <summary>Connects to a master. The endpoint gets <see cref="RouterEndpoint.OnConnected"/> or <see cref="RouterEndpoint.OnClosed"/>.</summary>
     /// <param name="master">The master's address.</param>
     /// <param name="endpoint">The endpoint that receives the events of the new connection to the master.</param>
-    /// <param name="beside">An open connection to the same master, given if the new one will carry the requests of many clients.</param>
+    /// <param name="beside">An existing connection to the same master, passed only if the new connection will be shared by many clients. It supplies an address that is known to be reachable.</param>
     void Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside);
 
     /// <summary>A client id that no other client of any router has.</summary>
@@ -43,10 +43,7 @@ public interface IRouterSocket
     void Close();
 }
 
-/// <summary>
-/// The router loop's side of a connection, which receives the socket's events. Its methods are called between <see cref="RouterLoop.Begin"/> and
-/// <see cref="RouterLoop.Flush"/>.
-/// </summary>
+/// <summary>The router's handler for the socket events of one connection. Its methods are called between <see cref="RouterLoop.Begin"/> and <see cref="RouterLoop.Flush"/>.</summary>
 public abstract class RouterEndpoint
 {
     /// <summary>
@@ -60,7 +57,7 @@ public abstract class RouterEndpoint
     /// <summary>Handles the input in [start, end). Returns the position up to which it is consumed; the rest must be offered again.</summary>
     public abstract int OnInput(byte[] buffer, int start, int end);
 
-    /// <summary>The peer has closed its sending side.</summary>
+    /// <summary>Called when the peer has half-closed the connection and will send no more input.</summary>
     public abstract void OnEndOfInput();
 
     /// <summary>Called when the connection's buffered output has been sent.</summary>

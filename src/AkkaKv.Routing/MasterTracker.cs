@@ -1,12 +1,9 @@
 namespace AkkaKv.Routing;
 
-/// <summary>
-/// Chooses a router's master from the sentinels' reports, which each sends about once a second. The newest configuration wins. If no sentinel has reported it
-/// for a while, an older one is accepted, because sentinels that lost their state restart at epoch 0.
-/// </summary>
+/// <summary>Chooses a router's master from the reports that each sentinel sends about once a second. The report with the highest epoch wins. If no sentinel has repeated that report for a while, a lower epoch is accepted, because sentinels that lost their state restart at epoch 0.</summary>
 public sealed class MasterTracker
 {
-    /// <summary>How long a configuration stays valid after a sentinel last reported it, in milliseconds.</summary>
+    /// <summary>How long after a sentinel last reported the current master the router ignores reports with an older epoch, in milliseconds.</summary>
     public const long ForgottenAfterMs = 10_000;
 
     private long _namedAt;
@@ -14,7 +11,7 @@ public sealed class MasterTracker
     /// <summary>The current master; null until a sentinel has named one.</summary>
     public MasterAddress? Current { get; private set; }
 
-    /// <summary>A sentinel names a master. Returns whether that changes <see cref="Current"/>.</summary>
+    /// <summary>Handles a sentinel's report of which node is the master. Returns whether <see cref="Current"/> has changed.</summary>
     /// <param name="named">The master that the sentinel reported.</param>
     /// <param name="now">The current time in monotonic milliseconds.</param>
     public bool OnReport(MasterAddress named, long now)

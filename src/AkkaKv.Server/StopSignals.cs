@@ -49,13 +49,13 @@ internal sealed class StopSignals : IDisposable
     /// <summary>Whether the first signal was SIGINT.</summary>
     public bool IsInterrupt { get; private set; }
 
-    /// <summary>Cancelled by the signal after <see cref="OnStopRefused"/>, and by <see cref="ForceStop"/>: the process must end even if data is lost.</summary>
+    /// <summary>Cancelled when the process must end even if data is lost: by another signal after <see cref="OnStopRefused"/>, or by <see cref="ForceStop"/>.</summary>
     public CancellationToken Forced => _insisted.Token;
 
     /// <summary>Records that a stop was refused because it would lose data, so the next signal forces it.</summary>
     public void OnStopRefused() => _wentOn = true;
 
-    /// <summary>Forces the stop, when no parent is left to send a second signal.</summary>
+    /// <summary>Forces the process to stop as a second stop signal would. Used when the parent process has ended and so cannot send that signal.</summary>
     public void ForceStop() => _insisted.Cancel();
 
     /// <inheritdoc/>

@@ -15,7 +15,7 @@ public sealed record DeclaredSentinelState(
 {
     private const int IdDigits = 40;
 
-    /// <summary>The state without known sentinels, replicas or epochs.</summary>
+    /// <summary>An empty sentinel state, with no known sentinels, replicas or epochs.</summary>
     public static DeclaredSentinelState None { get; } = new([], [], 0, 0);
 
     /// <summary>Whether any sentinels, replicas or epochs are declared.</summary>

@@ -27,7 +27,7 @@ public sealed record NodeSettings
     /// <summary>Whether <see cref="Name"/> was configured. If not, the node's address serves as its name, and may differ at the next start.</summary>
     public bool IsNamed { get; init; }
 
-    /// <summary>The name of <see cref="StateDirectory"/>: the node's name, or the name that it had when the directory was created.</summary>
+    /// <summary>The folder name of <see cref="StateDirectory"/>. It is the node's name, or the node's former name if the node was renamed after the folder was created.</summary>
     public string StateFolder { get => field ?? Name; init; }
 
     /// <summary>This process's own directory in <see cref="DataDir"/>, so that several processes can share one.</summary>
@@ -62,10 +62,10 @@ public sealed record NodeSettings
     /// <summary>The settings of automatic sharding; null: the shards are declared, or there are none.</summary>
     public AutoShardSettings? AutoShards { get; init; }
 
-    /// <summary>The node's membership in a cluster of <see cref="AutoShards"/> that was created by hand; null for any other node.</summary>
+    /// <summary>The node's membership record, if the cluster uses <see cref="AutoShards"/> and was created manually by an operator; otherwise null.</summary>
     public ClusterMembership? Membership { get; init; }
 
-    /// <summary>Set while the node waits to be added to a cluster by hand; otherwise null.</summary>
+    /// <summary>The node's pending cluster membership while it waits for an operator to add it to a cluster; otherwise null.</summary>
     public PendingClusterMembership? AwaitedCluster { get; init; }
 
     /// <summary>Whether the keys are divided among several masters.</summary>
@@ -115,7 +115,7 @@ public sealed record NodeSettings
     /// <summary>Whether a secret of these settings comes from a file.</summary>
     public bool IsFromFile(RotatingSecret secret) => SecretFiles.Any(file => file.Secret == secret);
 
-    /// <summary>The file that the secret at a path comes from; null if it has none.</summary>
+    /// <summary>The file from which the secret setting with the given path is read; null if it is not read from a file.</summary>
     public SecretFile? SecretFileOf(string? path) => SecretFiles.FirstOrDefault(file => file.Setting == path);
 
     /// <summary>The fingerprint of the value that the configuration declares at a path.</summary>

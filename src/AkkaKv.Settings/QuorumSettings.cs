@@ -12,10 +12,10 @@ public sealed record QuorumSettings
     /// <summary>The settings without a quorum.</summary>
     public static readonly QuorumSettings None = new();
 
-    /// <summary>The quorum's members, by their announced addresses. Empty: replies do not wait.</summary>
+    /// <summary>The announced addresses of the quorum's members. If empty, there is no quorum and replies do not wait for replicas.</summary>
     public IReadOnlyList<HostPort> Nodes { get; init; } = [];
 
-    /// <summary>The minimum number of members; with fewer the node does not start.</summary>
+    /// <summary>The minimum number of quorum members. A node that is configured with fewer does not start.</summary>
     public int NodesMin { get; init; } = 3;
 
     /// <summary>How long a reply waits for the majority.</summary>
@@ -31,7 +31,7 @@ public sealed record QuorumSettings
     /// <summary>Whether a quorum is configured.</summary>
     public bool IsOn => Nodes.Count > 0;
 
-    /// <summary>Whether all declared nodes of the shard are members.</summary>
+    /// <summary>Whether the quorum consists of all nodes configured for the shard (<c>nodes = "*"</c>).</summary>
     internal bool IsWholeShard { get; init; }
 
     internal static QuorumSettings Read(SettingsReader reader) => new()

@@ -7,7 +7,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 
-/// <summary>The file in a data node's directory that stores its shard assignment among <see cref="AutoShardSettings"/>.</summary>
+/// <summary>The file in a data node's directory that records which shard the node was assigned to by automatic sharding (<see cref="AutoShardSettings"/>).</summary>
 /// <param name="disk">The disk that holds the shard assignment file.</param>
 /// <param name="directory">The data node's own directory.</param>
 public sealed class ShardAssignmentFile(IDisk disk, string directory)
@@ -15,9 +15,7 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
     /// <summary>The name of the shard assignment file.</summary>
     public const string Name = "place.json";
 
-    /// <summary>
-    /// The directory with the files that the node had when it last lost its shard assignment. Earlier ones get a number, and none is ever deleted.
-    /// </summary>
+    /// <summary>The name of the directory to which a node's data files are moved when it loses its shard assignment. An existing directory of that name is renamed with a number, never deleted.</summary>
     private const string FormerName = "former";
 
     private const string BeingPutAsideName = "former.new";
@@ -100,7 +98,7 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
 
         foreach (string path in disk.ListFiles(directory).Concat(disk.ListDirectories(directory)))
         {
-            // CONFIG SET dbfilename may have renamed the snapshot since the start.
+            // Move every .rdb file, because CONFIG SET dbfilename may have changed the snapshot's name since the node started.
             if (Path.GetFileName(path) is var name && (names.Contains(name) || name.EndsWith(".rdb", StringComparison.Ordinal)))
             {
                 disk.MoveDirectory(path, FreePath(Path.Combine(_beingPutAside, name)));
@@ -109,7 +107,7 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
 
         disk.SyncDirectory(_beingPutAside);
 
-        // Keep earlier sets of files, because nothing proves that another node has their data.
+        // Do not overwrite data files that were moved aside earlier, because they may be the only copy of their data.
         string former = Path.Combine(directory, FormerName);
         if (disk.DirectoryExists(former))
         {

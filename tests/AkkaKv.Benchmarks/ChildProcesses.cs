@@ -40,7 +40,7 @@ internal static partial class ChildProcesses
             }
             catch (IOException)
             {
-                // The thread has just ended.
+                // Skip this thread: it has just ended, so its files in /proc are gone.
             }
         }
 

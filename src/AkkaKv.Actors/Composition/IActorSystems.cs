@@ -19,7 +19,7 @@ public interface IActorSystems
     /// <exception cref="NodeStartException">The cluster port cannot be opened.</exception>
     ActorSystem CreateCluster(NodeSettings settings, TlsContext tls, RejoinState memory);
 
-    /// <summary>Starts the actors that only serve Akka.Cluster.</summary>
+    /// <summary>Starts the helper actors for Akka.Cluster membership.</summary>
     void StartMembershipActors(ActorSystem cluster, NodeSettings settings, RejoinState memory);
 
     /// <summary>Precompiles latency-critical code. Called once the node's data is loaded.</summary>

@@ -12,7 +12,7 @@ internal static class ConcurrentStoreCalls
         }
         catch (Exception e) when (e is BackupException or OperationCanceledException)
         {
-            // The failure is ignored, because the caller is already ending for another reason.
+            // Ignore the storage call's failure, because the caller is already stopping for another reason.
         }
     }
 

@@ -10,5 +10,5 @@ namespace AkkaKv.Backup.Copying;
 /// The target has every write that was acknowledged before this Unix time; null: the target is incomplete, or its state is unknown.
 /// </param>
 /// <param name="PausedUntilMs">The Unix time at which the source takes writes again; null: it is not paused.</param>
-/// <param name="PausedForMs">How long the source had been paused when the target was released.</param>
+/// <param name="PausedForMs">How long writes on the source cluster had been paused when the target cluster was opened for normal use.</param>
 internal sealed record CopyReport(bool IsCutOver, long Keys, string Digest, long? CompleteUntilMs, long? PausedUntilMs, long PausedForMs);

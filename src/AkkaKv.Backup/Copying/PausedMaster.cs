@@ -8,7 +8,7 @@ namespace AkkaKv.Backup.Copying;
 /// </summary>
 internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, ServerConnection connection) : IDisposable
 {
-    /// <summary>How long the source stays paused if this process dies.</summary>
+    /// <summary>How long writes on the copy's source cluster stay paused if the copying process dies.</summary>
     public const long LeaseMs = 10_000;
 
     private string? _replicationId;
@@ -23,7 +23,7 @@ internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, Server
     /// <summary>Whether sentinels publish their hello messages on this master.</summary>
     public bool HasSentinels { get; private set; }
 
-    /// <summary>Begins or extends the pause. Throws a transient failure if it may have been interrupted.</summary>
+    /// <summary>Begins or extends the write pause on the master. Throws a transient failure if the pause may have lapsed since the last renewal.</summary>
     public async Task RenewAsync()
     {
         var sentAtMs = loop.NowMs;
@@ -60,10 +60,7 @@ internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, Server
         }
     }
 
-    /// <summary>
-    /// Disconnects blocked sentinels. A pause blocks a sentinel's PUBLISH and the PINGs behind it, so the sentinel would fail over. On a new connection it
-    /// sends PING first.
-    /// </summary>
+    /// <summary>Disconnects the sentinels that are blocked by the write pause. The pause blocks a sentinel's PUBLISH and the PINGs queued behind it, so the sentinel would consider the master down and fail over. After reconnecting, it sends PING first and gets a reply.</summary>
     public async Task UnblockSentinelsAsync()
     {
         if (!_mayKill)

@@ -1,9 +1,6 @@
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>
-/// Pauses the writes at all of the source's masters for one attempt at a cutover. It ends by itself when the attempt stalls, so that a broken target cannot
-/// take the source down.
-/// </summary>
+/// <summary>Pauses writes on all masters of a copy's source cluster, for one attempt at a cutover. The pause ends by itself if the attempt stalls, so that a broken target cluster cannot take the source down.</summary>
 /// <param name="loop">The job's event loop.</param>
 /// <param name="source">The source cluster of the copy.</param>
 /// <param name="readActivity">Returns a counter that changes while the cutover attempt makes progress.</param>
@@ -50,7 +47,7 @@ internal sealed class SourcePause(JobEventLoop loop, CopyClusterReader source, F
         return [.. _masters.Select(master => (master.Slots, master.Offset))];
     }
 
-    /// <summary>Checks that the pause was not interrupted, and sets it to expire on the masters after the given time.</summary>
+    /// <summary>Checks that the source cluster's write pause was not interrupted, and makes it expire on all masters after the given time.</summary>
     public async Task EndAfterAsync(long lengthMs)
     {
         await StopKeepingAsync();
@@ -68,7 +65,7 @@ internal sealed class SourcePause(JobEventLoop loop, CopyClusterReader source, F
         await UnpauseAsync();
     }
 
-    /// <summary>Keeps sentinels from failing over for the time that <see cref="EndAfterAsync"/> has set.</summary>
+    /// <summary>Keeps the source cluster's sentinels from failing over its paused masters, until the write pause ends at the time set by <see cref="EndAfterAsync"/>.</summary>
     public async Task GuardAsync(CancellationToken stop)
     {
         if (loop.NowMs >= _endMs || !_masters.Exists(master => master.HasSentinels))
@@ -148,7 +145,7 @@ internal sealed class SourcePause(JobEventLoop loop, CopyClusterReader source, F
         }
     }
 
-    /// <summary>Runs a call on all masters, after the previous call has ended. Once one has failed, all later ones fail.</summary>
+    /// <summary>Runs an operation on all of the source's masters, after the previous operation has ended. Once an operation has failed, all later operations fail too.</summary>
     private Task EachAsync(Func<PausedMaster, Task> call)
     {
         return _call = RunAsync(_call);

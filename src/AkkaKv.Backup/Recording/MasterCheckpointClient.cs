@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>Asks one master for checkpoints and users.</summary>
+/// <summary>Asks one master for its ACL users and for backup checkpoints (its replication offset and slots at one instant).</summary>
 internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerConnection connection, ClusterLayoutMonitor cluster) : IDisposable
 {
     private const long UsersIntervalMs = 2_000;
@@ -39,7 +39,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
         return await ReadOffsetAsync(round, stop);
     }
 
-    /// <summary>Returns <paramref name="known"/> itself if the users were read recently, are unchanged, or cannot be read.</summary>
+    /// <summary>Reads the master's ACL users. Returns the same list instance, <paramref name="known"/>, if the users were read recently, are unchanged, or cannot be read.</summary>
     public async Task<IReadOnlyList<string>> ReadUsersAsync(IReadOnlyList<string> known, bool mustBeFresh, CancellationToken stop)
     {
         if (!mustBeFresh && run.Loop.NowMs < _usersDueAt)
@@ -95,7 +95,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
         };
     }
 
-    /// <summary>Reads offset and slots atomically, in a transaction. It has no write, so CLIENT PAUSE WRITE does not block it.</summary>
+    /// <summary>Reads the master's replication offset and hash slots atomically, in a transaction. The transaction contains no write, so CLIENT PAUSE WRITE does not block it.</summary>
     private async Task<Checkpoint> ReadOffsetAsync(CheckpointRound round, CancellationToken stop)
     {
         if (!cluster.Layout.IsSharded)
@@ -153,9 +153,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
         return new Checkpoint(Address, FindField(info, "master_replid"), offset, slots, round) { HasSplitSlot = hasSplitSlot };
     }
 
-    /// <summary>
-    /// A checkpoint is dated when it is requested. If the master answers much later, writes and flushes from after that date would be restored with it.
-    /// </summary>
+    /// <summary>Throws if the master took too long to report its offset. A backup checkpoint carries the time of the request, so a late answer would make it include writes and flushes from after that time.</summary>
     private void RequireTimely(CheckpointRound round)
     {
         if (run.Loop.NowMs - round.StartedAt > ReadingDelayMaxMs)

@@ -5,16 +5,16 @@ internal sealed record RestoreReport
 {
     public bool IsDryRun { get; init; }
 
-    /// <summary>The Unix time of the restored state; null for plain files.</summary>
+    /// <summary>The Unix time to which the data were restored; null when restoring from plain RDB files.</summary>
     public long? TimeMs { get; init; }
 
     /// <summary>Whether all shards are restored as of one moment.</summary>
     public bool IsOrdered { get; init; }
 
-    /// <summary>Whether the replay has ended just before a FLUSHALL or FLUSHDB.</summary>
+    /// <summary>Whether the restore stopped replaying a log just before a FLUSHALL or FLUSHDB, to leave that command out.</summary>
     public bool EndsBeforeFlush { get; init; }
 
-    /// <summary>The number of the source's shards, or of RDB files.</summary>
+    /// <summary>The number of shards in the backup being restored, or the number of files when restoring from plain RDB files.</summary>
     public int SourceShards { get; init; }
 
     public int TargetShards { get; init; }
@@ -28,7 +28,7 @@ internal sealed record RestoreReport
     /// <summary>The number of writes taken from logs.</summary>
     public long LogWrites { get; init; }
 
-    /// <summary>The keys of plain files that were left out because they have expired.</summary>
+    /// <summary>The number of keys in plain RDB files that were not restored because they had expired.</summary>
     public long ExpiredKeys { get; init; }
 
     /// <summary>The number of keys in the target before the restore.</summary>

@@ -41,7 +41,7 @@ internal sealed record NodeClusterReport(HostPort Address, InfoLines Info)
 
     public bool HoldsLease => IsMaster && Info["write_lease"] == "held";
 
-    /// <summary>Whether the server is awaiting or has lost its write lease; false for a server that needs no lease.</summary>
+    /// <summary>Whether the server is still waiting for its write lease or has lost it; false for a server that needs no lease.</summary>
     public bool LacksLease => Info["write_lease"] is "awaited" or "lost";
 
     /// <summary>The server's cluster id; empty if the server has none, or has not learned it yet.</summary>
@@ -54,7 +54,7 @@ internal sealed record NodeClusterReport(HostPort Address, InfoLines Info)
     private string Mode => Info["redis_mode"] is { Length: > 0 } mode ? mode : Info["server_mode"];
 }
 
-/// <summary>A master in another server's list.</summary>
+/// <summary>A master as listed by a sentinel, or in a server's reply to CLUSTER NODES.</summary>
 /// <param name="Name">The name of the master's shard; in CLUSTER NODES, the master's node id.</param>
 /// <param name="Address">The master's address for clients.</param>
 /// <param name="Epoch">The master's configuration epoch, which grows with each failover.</param>

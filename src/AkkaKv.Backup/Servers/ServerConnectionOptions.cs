@@ -14,10 +14,10 @@ internal sealed class ServerConnectionOptions
 
     public string Password { get; init; } = "";
 
-    /// <summary>Reads the file of <see cref="Password"/> again, for each login; null: there is none.</summary>
+    /// <summary>Called at each login to reread the file that <see cref="Password"/> comes from; null if the password is not from a file.</summary>
     public Func<SecretPair>? ReadPasswords { get; init; }
 
-    /// <summary>Reads the file of <see cref="SentinelPassword"/> again, for each login; null: there is none.</summary>
+    /// <summary>Called at each login to reread the file that <see cref="SentinelPassword"/> comes from; null if the password is not from a file.</summary>
     public Func<SecretPair>? ReadSentinelPasswords { get; init; }
 
     /// <summary>The TLS certificates for connections to the servers; null: no TLS.</summary>

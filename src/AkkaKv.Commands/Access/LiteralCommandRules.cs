@@ -34,7 +34,7 @@ internal sealed class LiteralCommandRules
     /// <param name="isBeyondCore">Whether the rule names a module's command or category, or one that AkkaKv does not implement.</param>
     public void Add(string rule, bool isBeyondCore)
     {
-        // Each character is a byte, so only ASCII has a case.
+        // Each character of the ACL rule stands for one raw byte, so convert only ASCII letters to lower case.
         string lowered = string.Concat(rule.Select(letter => char.IsAsciiLetterUpper(letter) ? char.ToLowerInvariant(letter) : letter));
         string name = lowered[1..];
         _rules.RemoveAll(

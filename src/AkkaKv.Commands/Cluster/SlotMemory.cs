@@ -14,9 +14,7 @@ internal sealed class SlotMemory(CommandEngine engine)
     private SlotLoadSurvey? _survey;
     private (long[] Bytes, long AtMs)? _result;
 
-    /// <summary>
-    /// The bytes used by each slot. Null means that the request must wait as <see cref="Sessions.BlockedBySlotMove"/> and rerun when they are known.
-    /// </summary>
+    /// <summary>The memory used by each hash slot's keys, in bytes. Returns null if it is still being measured; the caller must then block the request as <see cref="Sessions.BlockedBySlotMove"/> and run it again later.</summary>
     public long[]? Find(long nowMs, bool mayWait)
     {
         bool isSmall = Enumerable.Range(0, engine.Store.DatabaseCount).Sum(index => engine.Store[index].Count) <= KeysAtOnceMax;
@@ -40,7 +38,7 @@ internal sealed class SlotMemory(CommandEngine engine)
         return survey.Bytes;
     }
 
-    /// <summary>Measures the memory of a few more keys; false if there was nothing to do.</summary>
+    /// <summary>Continues the measurement of memory per hash slot with a few more keys. Returns false if no measurement is running.</summary>
     public bool MeasureSome(long nowMs)
     {
         if (_survey is not { } survey)

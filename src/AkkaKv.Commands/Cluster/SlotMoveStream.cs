@@ -40,7 +40,7 @@ public sealed class SlotMoveStream
         Partly,
     }
 
-    /// <summary>The commands for the move's target that have not been sent yet.</summary>
+    /// <summary>The commands that have not yet been sent to the slot move's target shard.</summary>
     public OutputBuffer Output { get; } = new();
 
     /// <summary>How many commands were written to <see cref="Output"/>.</summary>
@@ -69,7 +69,7 @@ public sealed class SlotMoveStream
         _length += bytes.Length;
     }
 
-    /// <summary>Filters the buffered bytes, which must be complete commands that were executed on this node.</summary>
+    /// <summary>Passes on to the slot move's target those buffered writes that affect the moving keys. The buffer must hold complete commands that this node has executed.</summary>
     public void EndOfCommand()
     {
         if (_length == 0)
@@ -96,7 +96,7 @@ public sealed class SlotMoveStream
             MovingKeyOverlap concern = Follow(_batch[i]);
             if (concern != MovingKeyOverlap.None && isPartly)
             {
-                // The values sent to the target already include the effect of the batch's last command, so none of the batch's commands may be sent as well.
+                // Send the keys' current values instead of the command. The values already include the effects of the whole batch, so sending any of its commands too would apply that command twice.
                 SendValues(_batch[i]);
             }
             else if (concern != MovingKeyOverlap.None)
@@ -134,7 +134,7 @@ public sealed class SlotMoveStream
             return MovingKeyOverlap.None;
         }
 
-        // Index definitions are sent separately, in full. FT.DROPINDEX DD propagates the removal of each key.
+        // Do not forward search commands to the slot move's target. Index definitions are sent separately, in full, and FT.DROPINDEX DD propagates each key's deletion as a command of its own.
         if (row.Module == BuiltInModule.Search)
         {
             return MovingKeyOverlap.None;
@@ -162,7 +162,7 @@ public sealed class SlotMoveStream
                 continue;
             }
 
-            // COPY may have written the key to another database.
+            // Look for the key in every database, because COPY may have written it to a database other than the selected one.
             for (int i = 0; i < _engine.Store.DatabaseCount; i++)
             {
                 Entry entry = _engine.Store[i].Find(key);

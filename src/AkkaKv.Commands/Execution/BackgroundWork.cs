@@ -20,7 +20,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
     private const int ShareMin = 50;
     private const int SharePerEffort = 3;
 
-    // Background work gets one percent more time for every this many milliseconds that expiry is overdue, so that expired keys do not pile up.
+    // When the removal of expired keys falls behind, each delay of this many milliseconds adds one percentage point to background work's share of the time, so that expired keys do not pile up.
     private const int MsLatePerShare = 20;
     private const int ShareForLatenessMax = 25;
     private const int ShareMax = 90;
@@ -62,7 +62,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
         ClaimWaits.SignalIdle(nowMs);
     }
 
-    /// <summary>Runs a slice of background work after a batch of requests, if its share of the time allows.</summary>
+    /// <summary>Runs about half a millisecond of background work after a batch of requests, unless background work has used up its share of the time.</summary>
     public void EndTurn(long nowMs)
     {
         if (_hasWorkLeft ? engine.Server.TimestampNanoseconds >= _restsUntil : engine.Store.ReclaimCount > 0)
@@ -103,7 +103,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
         {
             if (ended >= until && i > 0)
             {
-                // The slice is out of time. The next slice checks the remaining jobs.
+                // This run of background work has used up its time, so leave the remaining jobs for the next run.
                 _hasWorkLeft = true;
                 break;
             }
@@ -156,7 +156,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
         return false;
     }
 
-    /// <summary>Runs one step of a job, some tens of microseconds; false if there was nothing to do.</summary>
+    /// <summary>Does a small amount of work, some tens of microseconds, on one background job. Returns false if the job had nothing to do.</summary>
     private bool DoSome(BackgroundJobKind job, long nowMs)
     {
         Store store = engine.Store;
@@ -178,7 +178,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
             case BackgroundJobKind.MeasureSlots:
                 return engine.Slots.Memory.MeasureSome(nowMs);
             case BackgroundJobKind.RunQueries:
-                // Update the indexes first, so that a query never sees a deleted key's document.
+                // Apply pending search index updates before running queries, so that a query never sees a deleted key's document.
                 engine.Indexes.Updates.Apply(nowMs);
                 return engine.Queries.RunSome(nowMs);
             case BackgroundJobKind.MaintainIndexes:

@@ -85,7 +85,7 @@ public static class BlockingCommandExtensions
         return false;
     }
 
-    /// <summary>Redis 8.8 refuses a timeout whose deadline overflows 64 bits. Returns true if that error was written.</summary>
+    /// <summary>When emulating Redis 8.8, replies with an error if the timeout's deadline would overflow 64 bits. Returns true if it wrote the error.</summary>
     internal static bool RefusesAsTooLong(this CommandContext context, long timeoutMs)
     {
         bool refuses = context.Settings.RepliesAsRedis8 && timeoutMs > long.MaxValue - context.NowMs;

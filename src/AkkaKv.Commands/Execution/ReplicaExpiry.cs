@@ -13,14 +13,14 @@ internal sealed class ReplicaExpiry(CommandEngine engine)
 {
     private readonly Dictionary<(int Database, byte[] Key), long> _expiries = new(DatabaseKeyComparer.Instance);
 
-    // Keys by expiry time. Changing an expiry leaves a stale entry here, which is skipped.
+    // The tracked keys, ordered by expiry time. Changing a key's expiry leaves its old entry in this queue, to be skipped when it is dequeued.
     private readonly PriorityQueue<(int Database, byte[] Key), long> _next = new();
     private readonly List<(Database Database, byte[] Key)> _changed = [];
 
     /// <summary>The number of keys whose expiry the writable replica tracks itself.</summary>
     public int Count => _expiries.Count;
 
-    /// <summary>Records a key changed on a replica. Its expiry is read when the command ends.</summary>
+    /// <summary>Records that a key has changed on a writable replica. If a client changed it, the replica tracks its expiry from the end of the command; if the master did, tracking stops.</summary>
     public void KeyChanged(ClientSession by, Database database, ReadOnlySpan<byte> key)
     {
         if (by.Kind != SessionKind.Master)
@@ -33,7 +33,7 @@ internal sealed class ReplicaExpiry(CommandEngine engine)
         }
     }
 
-    /// <summary>Starts tracking the changed keys that have an expiry, at the end of a command.</summary>
+    /// <summary>Called at the end of a command on a writable replica: starts tracking the expiry times of the keys that the command changed.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void EndCommand()
     {
@@ -53,7 +53,7 @@ internal sealed class ReplicaExpiry(CommandEngine engine)
         _changed.Clear();
     }
 
-    /// <summary>Removes the next key, or the next fields of a hash, that have expired; false if there is none.</summary>
+    /// <summary>Removes one expired key that a client wrote on this replica, or some expired fields of such a hash. Returns false if nothing has expired.</summary>
     public bool RemoveNext(long nowMs)
     {
         while (_next.TryPeek(out (int Database, byte[] Key) place, out long expireAtMs) && nowMs > expireAtMs)
@@ -78,7 +78,7 @@ internal sealed class ReplicaExpiry(CommandEngine engine)
 
             engine.Propagation.Flush();
 
-            // The hash may have more fields that expire later, or that did not fit into this step.
+            // Keep tracking the key: a hash may have fields that expire later, or more expired fields than one call removes.
             Remember(database, place.Key);
             return true;
         }
@@ -86,7 +86,7 @@ internal sealed class ReplicaExpiry(CommandEngine engine)
         return false;
     }
 
-    /// <summary>Forgets all tracked keys, after a full resynchronisation or a promotion.</summary>
+    /// <summary>Forgets all keys whose expiry this writable replica was tracking. Called after a full resynchronisation or a promotion.</summary>
     public void Clear()
     {
         _expiries.Clear();

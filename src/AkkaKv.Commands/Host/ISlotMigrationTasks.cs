@@ -14,7 +14,7 @@ public interface ISlotMigrationTasks
     /// <summary>Asks the master of another shard to move slots here. Returns the id of the task.</summary>
     string BeginImport(IReadOnlyList<SlotRange> slots, string sourceShard);
 
-    /// <summary>Begins the slot move that another master has requested. Returns an error, or null.</summary>
+    /// <summary>Starts moving slots from this master to the shard that has requested them. Returns an error, or null.</summary>
     string? BeginExport(string taskId, IReadOnlyList<SlotRange> slots, string targetShard);
 
     /// <summary>

@@ -17,10 +17,10 @@ public sealed class NonKeyStateTransfer(CommandEngine engine)
     /// <summary>The source of all function libraries, for a file or a replica.</summary>
     public IReadOnlyList<byte[]> GetFunctionLibraries() => [.. engine.Scripts.Functions.All.Select(library => library.Code)];
 
-    /// <summary>The scripts that clients of routers call by their digests, for a shard that takes over slots.</summary>
+    /// <summary>The source of the scripts that routers' clients run with EVALSHA, to be sent to a shard that takes over slots.</summary>
     public IEnumerable<byte[]> GetSharedScripts() => engine.Scripts.Shared.GetSources();
 
-    /// <summary>Requests by which a new shard gets the users and settings that were set for all shards.</summary>
+    /// <summary>The commands that give a new shard the cluster-wide users and settings.</summary>
     public IEnumerable<byte[][]> GetShardSettings() => engine.ShardSettings.GetRequests(forOtherShard: true);
 
     /// <summary>Replaces all function libraries, outside of any command. Returns null, or the error in a library, in which case nothing changes.</summary>

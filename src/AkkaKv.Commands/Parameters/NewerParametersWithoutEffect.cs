@@ -15,7 +15,7 @@ internal static class NewerParametersWithoutEffect
 
     public static readonly ConfigParameter[] All =
     [
-        // Parameters for how Redis and Valkey serve clients, replicate and load. AkkaKv always refuses a file that is damaged or has an unknown version.
+        // Redis and Valkey parameters about serving clients, replication and loading, which have no effect here. In particular, AkkaKv always refuses a data file that is damaged or has an unknown version.
         Row("active-defrag-cycle-us", Whole(0, 100_000), 500),
         Row("aof-load-corrupt-tail-max-size", Number(0), 0),
         Row("dual-channel-replication-enabled", YesNo, false),
@@ -45,7 +45,7 @@ internal static class NewerParametersWithoutEffect
         Row("log-format", Word("legacy", "logfmt", "json"), "legacy"),
         Row("log-timestamp-format", Word("legacy", "iso8601", "milliseconds"), "legacy"),
 
-        // Parameters for Redis's array type and its vector set threads. In AkkaKv, vector set commands run like any other command.
+        // Parameters for Redis's array type and vector set threads, which have no effect here. AkkaKv uses no extra threads for vector set commands.
         Row("array-slice-size", Whole(256, 65536), 4096),
         Row("array-sparse-kmax", Whole(0, 256), 10),
         Row("array-sparse-kmin", Whole(0, 256), 5),
@@ -77,7 +77,7 @@ internal static class NewerParametersWithoutEffect
         Row("rdma-port", PortNumber, 0, OneValue),
         Row("rdma-rx-size", Whole(64 << 10, 16 << 20), 1 << 20, Fixed),
 
-        // The parameter for which Lua API is available to scripts.
+        // The parameter that controls whether scripts may use Lua's insecure, deprecated functions.
         Row("lua-enable-insecure-api", YesNo, false, OneValue | Hidden, alias: "lua-enable-deprecated-api"),
     ];
 

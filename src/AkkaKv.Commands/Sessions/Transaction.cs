@@ -11,7 +11,7 @@ public sealed class Transaction
     /// <summary>The transaction's queued commands, in order.</summary>
     public IReadOnlyList<QueuedCommand> Commands => _commands;
 
-    /// <summary>The flags of all queued commands together.</summary>
+    /// <summary>The union of the flags of all commands queued in the transaction.</summary>
     public CommandFlags AnyFlags { get; private set; }
 
     /// <summary>The flags that all queued commands have.</summary>
@@ -28,7 +28,7 @@ public sealed class Transaction
 
     /// <summary>Adds a command to the transaction's queue.</summary>
     /// <param name="row">The command's row in the command table.</param>
-    /// <param name="flags">The request's effective flags. A script may declare its own, which then apply to EXEC, as in Redis.</param>
+    /// <param name="flags">The command flags that apply to this request. For a script these may be flags that the script declares, which then also apply to EXEC, as in Redis.</param>
     /// <param name="request">The request to queue, which is copied.</param>
     internal void Add(CommandRow row, CommandFlags flags, in Arguments request)
     {

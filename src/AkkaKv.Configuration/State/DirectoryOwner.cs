@@ -32,7 +32,7 @@ internal static class DirectoryOwner
     /// <summary>The user and group ids of a directory's owner; null if the system does not report them.</summary>
     private static (uint User, uint Group)? Find(string directory)
     {
-        // The layout of struct statx is the same on every processor, unlike that of struct stat.
+        // Use statx rather than stat, because the layout of its struct is the same on every processor architecture.
         const int currentDirectory = -100, userAndGroup = 0x18, size = 256, userAt = 20, groupAt = 24;
         var status = new byte[size];
         try

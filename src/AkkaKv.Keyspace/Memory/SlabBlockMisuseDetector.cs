@@ -10,11 +10,11 @@ internal sealed unsafe class SlabBlockMisuseDetector
 
     private readonly Dictionary<nint, int> _inUse = [];
 
-    /// <summary>Records that a block was given out; throws if something wrote to it while it was free.</summary>
+    /// <summary>Records that a slab block was allocated; throws if something wrote to it while it was free.</summary>
     public void Taken(byte* block, int size, bool wasUsedBefore)
     {
         var content = new Span<byte>(block, size);
-        // The first eight bytes of a free block are the free list's link.
+        // Skip the first eight bytes when checking for writes after free: the allocator stores the pointer to the next free block there.
         if (wasUsedBefore && content[sizeof(long)..].ContainsAnyExcept(Poison))
         {
             throw new InvalidOperationException("A freed block was written to.");

@@ -23,7 +23,7 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
     /// <param name="element">The block that stores the consumer group.</param>
     /// <param name="owner">The heap that holds the consumer group.</param>
     /// <param name="bit">The bit that this snapshot uses in each entry to record that it has visited the entry.</param>
-    /// <param name="heap">The snapshot's heap, for copies.</param>
+    /// <param name="heap">The heap in which the snapshot keeps copies of data that change before it has saved them.</param>
     public ConsumerGroupSnapshotIterator(EntryBlock element, NativeHeap owner, byte bit, NativeHeap heap)
         : base(element, &ConsumerGroupState.Of(element)->Pending, heap)
     {
@@ -65,11 +65,8 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
         walk.BeforeRemoval();
     }
 
-    /// <summary>
-    /// Gets the consumer group's next part, of kind <see cref="StreamGroupPartKind.None"/> if this step found nothing. Returns false when the whole group has
-    /// been visited.
-    /// </summary>
-    /// <param name="buffer">The buffer that receives the pending entries of the next part.</param>
+    /// <summary>Gets the next part of a consumer group for the snapshot. The part's kind is <see cref="StreamGroupPartKind.None"/> if this call found nothing to save. Returns false when the whole group has been visited.</summary>
+    /// <param name="buffer">The buffer that receives pending entries, if the next part of the consumer group's snapshot contains any.</param>
     /// <param name="part">The next part of the consumer group.</param>
     public bool TryNext(Span<StreamDelivery> buffer, out StreamGroupPart part)
     {

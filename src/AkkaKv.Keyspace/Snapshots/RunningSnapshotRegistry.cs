@@ -11,7 +11,7 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// </summary>
 internal sealed class RunningSnapshotRegistry(NativeHeap heap, KeyHasher hasher)
 {
-    /// <summary>The most snapshots that can run at once: one for each bit of an entry's mark byte.</summary>
+    /// <summary>The most snapshots that can run at once. Each needs one bit of a byte in every entry, to record whether it has visited the entry.</summary>
     public const int Max = 8;
 
     private readonly DatabaseSnapshot?[] _walking = new DatabaseSnapshot?[Max];
@@ -20,7 +20,7 @@ internal sealed class RunningSnapshotRegistry(NativeHeap heap, KeyHasher hasher)
     /// <summary>Whether one of the entries' per-snapshot bits is unused, so that another snapshot can begin.</summary>
     public bool HasFree => _used != byte.MaxValue;
 
-    /// <summary>Registers a snapshot and returns its bit. All existing entries count as unvisited; later entries are not part of it.</summary>
+    /// <summary>Registers a snapshot and returns the bit with which it marks entries as visited. All existing entries start as unvisited; entries created later are not part of the snapshot.</summary>
     public byte Add(DatabaseSnapshot snapshot)
     {
         if (!HasFree)
@@ -36,7 +36,7 @@ internal sealed class RunningSnapshotRegistry(NativeHeap heap, KeyHasher hasher)
         return bit;
     }
 
-    /// <summary>Releases the bit of a snapshot that has visited all entries.</summary>
+    /// <summary>Unregisters a snapshot that has visited all entries, so that another snapshot can use its "visited" bit in the entries.</summary>
     public void Remove(byte bit)
     {
         _walking[BitOperations.TrailingZeroCount(bit)] = null;
@@ -56,8 +56,7 @@ internal sealed class RunningSnapshotRegistry(NativeHeap heap, KeyHasher hasher)
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void HandOver(EntryBlock entry)
     {
-        // Mark the entry as visited after each snapshot's copy, so that no snapshot gets the entry twice if the next copy runs out of memory and the change is
-        // abandoned.
+        // Mark the entry as visited separately for each snapshot, right after copying it for that snapshot. If a later copy runs out of memory and the write is abandoned, no snapshot gets the entry twice.
         for (var unseen = (uint)(entry.SnapshotMarks ^ heap.EntryMarks); unseen != 0; unseen &= unseen - 1)
         {
             _walking[BitOperations.TrailingZeroCount(unseen)]!.Keep(entry, hasher);

@@ -12,10 +12,7 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>Builds the parts of a data node and connects them.</summary>
-/// <remarks>
-/// The engine calls replication, saving and <see cref="ServerControl"/>, and those three call the engine. They are built first, and reach the components built
-/// later through <see cref="DataNodeParts"/>, but never from their constructors.
-/// </remarks>
+/// <remarks>The command engine and three components (replication, saving and <see cref="ServerControl"/>) call each other. The three are constructed before the engine, and reach it and other later components through <see cref="DataNodeParts"/>, which they must not do in their constructors.</remarks>
 internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDisposable
 {
     private readonly IDisk _disk;

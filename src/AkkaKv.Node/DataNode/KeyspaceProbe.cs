@@ -8,10 +8,7 @@ namespace AkkaKv.Node.DataNode;
 /// </summary>
 internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeyspaceWork, IThreadPoolWorkItem
 {
-    /// <summary>
-    /// After this many checks in which the keyspace actor has handled no new message, a probe message is sent to measure its delay. By default the keyspace's
-    /// periodic timer fires once for every two checks.
-    /// </summary>
+    /// <summary>The number of consecutive latency checks without keyspace activity after which a probe message is sent to measure the keyspace actor's delay. By default, its periodic timer makes even an idle keyspace active once per two checks.</summary>
     private const int QuietChecksMax = 2;
 
     private KeyspaceWorkContext? _turn;
@@ -27,9 +24,9 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
     /// <summary>Whether the last check found the keyspace between two messages, with at least one message handled since the check before.</summary>
     public bool IsIdle { get; private set; }
 
-    /// <summary>How long the pending probe has waited, in milliseconds. Returns 0 if it was answered, and then sends the next one if needed.</summary>
+    /// <summary>Returns how long the pending probe message has waited for the keyspace, in milliseconds. If none is pending, returns 0 and sends a new probe if needed.</summary>
     /// <param name="now">The current monotonic time in milliseconds.</param>
-    /// <param name="lateMs">How long this check was postponed because the keyspace was idle. The start of a wait is backdated by that time.</param>
+    /// <param name="lateMs">How long this latency check was postponed because the keyspace was idle. That time is counted as part of a new probe's wait.</param>
     public long Check(long now, long lateMs)
     {
         IsIdle = false;
@@ -59,7 +56,7 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
         _askedAt = isBetweenTurns ? _progressAt : now - lateMs;
         _isWaiting = true;
 
-        // Post the probe from another thread: the keyspace would run inline on this thread, including all messages that arrive meanwhile.
+        // Post the probe message from a worker thread. Otherwise the keyspace actor would run inline on the calling thread, and keep it busy with all messages that arrive meanwhile.
         workers.Run(this);
         return 0;
     }

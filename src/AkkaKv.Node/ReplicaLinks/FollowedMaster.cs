@@ -5,10 +5,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// The keyspace's side of the link to the master: which master is followed, and what happens to data and history when the link changes. Everything runs inside
-/// the keyspace actor, except <see cref="PublishView"/> and <see cref="BeginLoad"/>.
-/// </summary>
+/// <summary>The part of a replica's connection to its master that runs in the keyspace actor. It tracks which master is followed, and updates the data and replication history when the connection's state changes. Only <see cref="PublishView"/> and <see cref="BeginLoad"/> run outside that actor.</summary>
 internal sealed class FollowedMaster
 {
     private readonly ReplicationContext _context;
@@ -24,7 +21,7 @@ internal sealed class FollowedMaster
     private int _generation;
     private int _viewGeneration;
 
-    /// <summary>The link does not connect before <see cref="Release"/>, because the node has not loaded its own data yet.</summary>
+    /// <summary>True until <see cref="Release"/> is called. It keeps the replica from connecting to its master before it has loaded its own data.</summary>
     private bool _isHeld = true;
 
     /// <summary>Starts the actor of the link to the master, which waits until this node follows a master.</summary>
@@ -42,13 +39,13 @@ internal sealed class FollowedMaster
     /// <summary>Raised when the target of a planned failover answers: with true if it has taken over, and false if it refuses.</summary>
     public event Action<bool>? FailoverAnswered;
 
-    /// <summary>Executes the master's stream.</summary>
+    /// <summary>The client session in which this replica executes the commands from its master's replication stream.</summary>
     public MasterSession Session { get; }
 
-    /// <summary>The offsets that the link may confirm to the master.</summary>
+    /// <summary>The replication offsets that this replica may confirm to its master.</summary>
     public ConfirmableOffsets Offsets { get; }
 
-    /// <summary>Whether a master is followed, whatever the state of the link.</summary>
+    /// <summary>Whether this node is configured to replicate from a master, whether or not it is connected.</summary>
     public bool IsFollowing => _settings is not null;
 
     /// <summary>Whether the link is receiving the master's stream.</summary>
@@ -60,12 +57,10 @@ internal sealed class FollowedMaster
     /// <summary>The settings of the link to the master; null on a master.</summary>
     public UpstreamSettings? Settings => _settings;
 
-    /// <summary>This replica could not execute all of its master's stream, so its data match no offset of the master's history.</summary>
+    /// <summary>Whether this replica failed to execute a command from its master, so that its data may not match the master's at any replication offset.</summary>
     public bool MayDiffer => IsFollowing && Session.Failed.Any;
 
-    /// <summary>
-    /// With a quorum, sets the offset that the append-only file has reached (null: no file), and confirms it to the master, whose clients wait for that.
-    /// </summary>
+    /// <summary>On a quorum replica, records the replication offset stored in the append-only file (null if there is no file) and confirms it to the master, which delays its replies until a majority has confirmed.</summary>
     public void SetKept(long? offset)
     {
         if (Offsets.SetKept(offset) && offset is { } reached && IsLinkUp)
@@ -74,7 +69,7 @@ internal sealed class FollowedMaster
         }
     }
 
-    /// <summary>Sets the fsynced offset (null: no append-only file), and confirms it if the master is waiting for it.</summary>
+    /// <summary>Records the replication offset up to which the append-only file is fsynced (null if there is no file), and confirms that offset to the master if the master is waiting for it.</summary>
     public void SetFsynced(long? offset)
     {
         if (Offsets.SetFsynced(offset))
@@ -83,7 +78,7 @@ internal sealed class FollowedMaster
         }
     }
 
-    /// <summary>Lets the link connect, once the node has loaded its data and their replication position.</summary>
+    /// <summary>Allows this replica to connect to its master. Called once the node has loaded its data and replication offset from disk.</summary>
     public void Release()
     {
         _isHeld = false;
@@ -162,7 +157,7 @@ internal sealed class FollowedMaster
             ? shown
             : new MasterLinkStatus(_settings.Host, _settings.Port, UpstreamState.Waiting, null, null, null);
 
-        // The keyspace decides whether the link is up, because only it knows when its data match the master's.
+        // Report the replication link as up only if the keyspace actor says so, because only that actor knows when the replica's data match the master's.
         if (IsLinkUp)
         {
             return view with { State = UpstreamState.Streaming, DownSince = null };
@@ -178,7 +173,7 @@ internal sealed class FollowedMaster
         Volatile.Write(ref _viewGeneration, generation);
     }
 
-    /// <summary>Sends the link the position to resync from. All received commands have been applied by now.</summary>
+    /// <summary>Sends the replication id and offset for the next PSYNC to the actor that connects to the master. All commands received so far have been applied by now.</summary>
     public void SendPosition(int generation)
     {
         if (generation == _generation)
@@ -290,7 +285,7 @@ internal sealed class FollowedMaster
         _listener.StatusChanged();
     }
 
-    /// <summary>Executes commands of the stream, and reports the applied offset to the link.</summary>
+    /// <summary>Executes a batch of commands from the master's replication stream, and tells the actor that reads the stream that they have been applied.</summary>
     public void Apply(MasterCommandBatch commands, long nowMs)
     {
         if (commands.Generation == _generation && Session.Apply(commands, nowMs))

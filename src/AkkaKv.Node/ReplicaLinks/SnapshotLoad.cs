@@ -32,7 +32,7 @@ internal sealed class SnapshotLoad : IDisposable
     /// <summary>The store with the snapshot's keys loaded so far.</summary>
     public Store Store { get; }
 
-    /// <summary>The database that the stream has selected after the snapshot.</summary>
+    /// <summary>The database to which the replication stream's commands after the snapshot apply, until the next SELECT.</summary>
     public int StreamDatabase => Math.Max(_loader.StreamDatabase, 0);
 
     /// <summary>The members of the master's quorum at the moment of the snapshot; empty if it does not name any.</summary>

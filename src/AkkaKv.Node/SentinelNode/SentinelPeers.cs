@@ -24,7 +24,7 @@ internal sealed class SentinelPeers(string myId, IClusterLinks links)
 
         _peers[announcement.Id] = links.At(node, ActorNames.Sentinel);
 
-        // A node with several roles announces its data port. Its sentinel's first message names the sentinel's port.
+        // A node that is both a data node and a sentinel announces only its data port. The sentinel's port is learned from that sentinel's first message.
         if (announcement.Roles.Contains(RoleNames.Data))
         {
             return null;

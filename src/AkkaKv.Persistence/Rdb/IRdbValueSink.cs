@@ -62,14 +62,11 @@ public interface IRdbValueSink
     /// <summary>The whole sorted set as a listpack: member, score, member, score, … The sink must check the order.</summary>
     void OnScoredMembers(ReadOnlySpan<byte> listpack);
 
-    /// <summary>
-    /// A key with a stream. Its nodes follow in the order of their ids, then its state, then each group: the group, its pending entries, and each
-    /// of its consumers with the pending entries that are the consumer's.
-    /// </summary>
+    /// <summary>Begins a key that holds a stream. The next calls deliver its listpack nodes in id order, its metadata, and its consumer groups. Each group is followed by its pending entries, and then by each consumer with that consumer's own pending entries.</summary>
     void BeginStream(ReadOnlySpan<byte> key, in RdbKeyMetadata facts);
 
     /// <summary>Receives a listpack node of the stream being read.</summary>
-    /// <param name="master">The stream id to which the entry ids in the node are relative.</param>
+    /// <param name="master">The stream node's base id (Redis's "master id"). The node stores each entry's id as a difference from it.</param>
     /// <param name="listpack">The validated listpack with the stream node's master entry and entries.</param>
     /// <param name="count">The number of entries in the stream node that are not deleted, 0 or more.</param>
     void OnStreamNode(RdbStreamId master, ReadOnlySpan<byte> listpack, int count);
@@ -83,7 +80,7 @@ public interface IRdbValueSink
     /// <param name="entriesRead">The group's count of entries read; -1 if it is not known; null if the file is of a version that did not have it.</param>
     void OnStreamGroup(ReadOnlySpan<byte> name, RdbStreamId lastId, long? entriesRead);
 
-    /// <summary>An entry that was delivered to a consumer of the last group and not acknowledged.</summary>
+    /// <summary>Receives a pending entry of the most recently read consumer group: one that was delivered but not acknowledged.</summary>
     void OnStreamPending(RdbStreamId id, long deliveredAtMs, ulong deliveries);
 
     /// <summary>Receives a consumer of the most recently read group; its pending entries follow.</summary>
@@ -95,7 +92,7 @@ public interface IRdbValueSink
     /// <summary>Assigns one of the group's pending entries to the most recently read consumer.</summary>
     void OnStreamConsumerPending(RdbStreamId id);
 
-    /// <summary>One of the group's pending entries has no consumer (XNACK). These come after the consumers, in the order of their release.</summary>
+    /// <summary>Receives a pending entry of the consumer group that XNACK has released, so that it has no consumer. Such entries follow the consumers, in the order in which they were released.</summary>
     void OnStreamNacked(RdbStreamId id);
 
     /// <summary>
@@ -125,7 +122,7 @@ public readonly record struct RdbStreamId(ulong Ms, ulong Sequence) : IComparabl
     public int CompareTo(RdbStreamId other) => Ms == other.Ms ? Sequence.CompareTo(other.Sequence) : Ms.CompareTo(other.Ms);
 }
 
-/// <summary>A stream's metadata. Files before version 10 have only the length and the last id; the rest is null.</summary>
+/// <summary>A stream's metadata in an RDB. RDB versions before 10 store only the length and the last id, so the other fields are then null.</summary>
 /// <param name="Length">The number of entries in the stream.</param>
 /// <param name="LastId">The last id that was added to the stream.</param>
 /// <param name="FirstId">The id of the stream's first entry; zero if there is none.</param>

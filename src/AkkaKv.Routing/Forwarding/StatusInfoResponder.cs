@@ -11,7 +11,7 @@ namespace AkkaKv.Routing.Forwarding;
 /// </remarks>
 internal static class StatusInfoResponder
 {
-    /// <summary>How long a master has to accept a new client.</summary>
+    /// <summary>How long the router waits for a master to accept a new client before it answers that client's status request anyway.</summary>
     private const long AdmissionMs = 1_000;
 
     public static bool Is(RoutedClient client, Request request) =>

@@ -14,7 +14,7 @@ internal sealed class Lua51To54Translator
     /// <summary>The name, in translated code, of the function that creates the table <c>arg</c>.</summary>
     private const string ArgumentTable = "__arguments";
 
-    /// <summary>The name of <c>select</c> in translated code.</summary>
+    /// <summary>The name by which translated Lua code calls Lua's <c>select</c> function.</summary>
     private const string Select = "__select";
 
     /// <summary>The name by which translated Lua code calls the helper function that adapts a numeric for loop's step to Lua 5.4.</summary>
@@ -275,7 +275,7 @@ internal sealed class Lua51To54Translator
             _expressions.Scope.Declare(_expressions.Variable());
         }
 
-        // The new locals become visible only after their initializers.
+        // In a Lua <c>local</c> statement, the new variables come into scope only after their initializers.
         if (_tokens.Skip('='))
         {
             var names = _expressions.Scope;

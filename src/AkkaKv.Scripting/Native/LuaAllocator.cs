@@ -61,7 +61,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
         }
     }
 
-    // The runtime never recompiles an entry point for native code, so without optimization up front it would keep the slower precompiled code.
+    // Optimize this method up front: the JIT never recompiles a method that native code calls, so it would otherwise keep running as slower precompiled code.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static void* Reallocate(LuaHeapState* heap, void* block, nuint oldSize, nuint newSize)
@@ -79,7 +79,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
             return null;
         }
 
-        // Shrinking must not fail, says Lua's manual.
+        // Apply the memory limit only when a block grows: Lua's manual requires that shrinking a block never fails.
         long used = heap->UsedBytes - (long)released + (long)newSize;
         if (heap->IsLimited && used > heap->LimitBytes && newSize > released)
         {

@@ -41,7 +41,7 @@ public static class ScriptFlagNames
         (ScriptFlags.AllowCrossSlotKeys, "allow-cross-slot-keys"),
     ];
 
-    /// <summary>Adds the flag named <paramref name="name"/>; false if there is none.</summary>
+    /// <summary>Adds the script flag named <paramref name="name"/> to a set of flags. Returns false if no flag has that name.</summary>
     public static bool TryRead(ReadOnlySpan<byte> name, ref ScriptFlags flags)
     {
         string text = Encoding.Latin1.GetString(name);

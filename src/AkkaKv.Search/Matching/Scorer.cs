@@ -9,7 +9,7 @@ public enum Scorer
     /// <summary>BM25STD: Okapi BM25, the default.</summary>
     Bm25Std,
 
-    /// <summary>BM25STD.TANH: BM25STD, brought between 0 and 1.</summary>
+    /// <summary>The BM25STD.TANH scorer, which normalizes the BM25STD score to the range from 0 to 1.</summary>
     Bm25StdTanh,
 
     /// <summary>BM25: Redis's older variant, which ignores the length of the document.</summary>
@@ -21,7 +21,7 @@ public enum Scorer
     /// <summary>TFIDF.DOCNORM: frequencies are relative to the document's length.</summary>
     TfIdfDocNorm,
 
-    /// <summary>DISMAX: the sum of frequencies, in which alternatives count with their maximum.</summary>
+    /// <summary>The DISMAX scorer, which sums the frequencies of the matched terms. For an OR, it counts only the highest-scoring alternative.</summary>
     DisMax,
 
     /// <summary>The DOCSCORE scorer, which returns the score assigned to the document by the index's SCORE or SCORE_FIELD option.</summary>

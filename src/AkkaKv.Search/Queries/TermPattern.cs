@@ -1,6 +1,6 @@
 namespace AkkaKv.Search.Queries;
 
-/// <summary>How a <see cref="TermPattern"/> compares.</summary>
+/// <summary>How a <see cref="TermPattern"/> is matched against indexed terms: exactly, by prefix, and so on.</summary>
 public enum PatternKind
 {
     /// <summary>Matches the whole term exactly.</summary>

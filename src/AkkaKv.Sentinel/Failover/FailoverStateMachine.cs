@@ -27,12 +27,12 @@ internal sealed class FailoverStateMachine
 
     public long StateSince { get; private set; }
 
-    /// <summary>When the master that holds the lease last reported that it cannot lead.</summary>
+    /// <summary>When the master that holds the write lease last asked to be replaced because another node has more data.</summary>
     public long? MasterResignedAt { get; set; }
 
     public bool IsRunning => State != FailoverState.None;
 
-    /// <summary>The epoch in which this sentinel asks for votes or leads.</summary>
+    /// <summary>The epoch of this failover, in which the sentinel asks for votes and, if elected, acts as the leader.</summary>
     public long Epoch { get; private set; }
 
     public long StartedAt { get; private set; }
@@ -40,10 +40,10 @@ internal sealed class FailoverStateMachine
     /// <summary>Whether a user requested the failover by SENTINEL FAILOVER; the master may then be alive.</summary>
     public bool IsManual { get; private set; }
 
-    /// <summary>The master hands over its role without losing writes; if it cannot, the failover is aborted.</summary>
+    /// <summary>Whether this is a coordinated failover, in which the master hands over its role without losing writes. If the master cannot do that, the failover is aborted.</summary>
     public bool IsCoordinated { get; private set; }
 
-    /// <summary>The master requested the failover, not a user, so it must not proceed without a majority.</summary>
+    /// <summary>Whether the master itself, not a user, requested the failover. Such a failover must not proceed without a majority.</summary>
     public bool IsAskedByMaster { get; private set; }
 
     public WatchedReplica? Promoted { get; set; }

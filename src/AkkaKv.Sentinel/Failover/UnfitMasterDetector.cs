@@ -1,15 +1,12 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// Decides that a master counts as down although it answers PING. That is so if it no longer belongs to its shard. With a quorum it is also so if the master
-/// cannot serve but the other data nodes could, or if it must not be the master after an accepted data loss.
-/// </summary>
+/// <summary>Decides when a master counts as down although it answers PING. A master does if it no longer belongs to its shard. In a shard with a quorum, it also does if it cannot serve while the other data nodes could, or if another node must lead after an operator has accepted a data loss.</summary>
 /// <remarks>
 /// A sentinel cannot see whether the replicas reach each other. If the successor turns out to be cut off as well, further attempts back off exponentially.
 /// </remarks>
 internal sealed class UnfitMasterDetector(MonitorState monitor)
 {
-    /// <summary>Time for replicas that have just come back to reconnect, and for the master to report that.</summary>
+    /// <summary>The minimum time that a master must be unable to serve before it counts as down. It lets replicas that have just come back reconnect, and the master report that they have.</summary>
     private const long GraceMinMs = 3_000;
 
     private const long SecondAttemptMs = 30_000;
@@ -21,7 +18,7 @@ internal sealed class UnfitMasterDetector(MonitorState monitor)
     private bool _hasTried;
     private int _attempts;
 
-    /// <summary>Whether the master must be replaced. Call at every step.</summary>
+    /// <summary>Whether the master must be replaced although it answers PING. Call this each time the sentinel re-evaluates the master's state.</summary>
     public bool Check()
     {
         var master = monitor.Master;
@@ -31,7 +28,7 @@ internal sealed class UnfitMasterDetector(MonitorState monitor)
             (_master, _blockedSince, _hasTried) = (master, null, false);
         }
 
-        // A newer epoch in the master's report shows that a master has reached a majority since, so the next problem is a new incident.
+        // If the master reports a newer quorum epoch, the shard has had a working majority again, so reset the backoff between failover attempts.
         if (master.Quorum?.Epoch > _blockedEpoch)
         {
             (_attempts, _hasTried) = (0, false);
@@ -77,7 +74,7 @@ internal sealed class UnfitMasterDetector(MonitorState monitor)
     {
         if (master.Quorum is not { } quorum)
         {
-            // A node with a new disk can answer at the master's address while it waits for a shard assignment.
+            // The server at the master's address reports no quorum. It may be a node that restarted with an empty disk and is waiting for a shard assignment.
             var followed = monitor.Replicas.Select(replica => replica.Quorum).FirstOrDefault(report => report is { IsWhole: true, Epoch: > 0 });
             return master.RefreshedAt is not null && followed is not null && HasMajority(master, followed, needsClusterPort: false)
                 ? "it belongs to no quorum, while a majority of the shard's data nodes runs and has all its data"

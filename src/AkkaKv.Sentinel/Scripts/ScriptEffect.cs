@@ -12,5 +12,5 @@ public sealed record StartScript(ScriptJob Job) : ScriptEffect;
 /// <summary>End the script's process at once (SIGKILL); its end is reported like any other.</summary>
 public sealed record KillScript(ScriptJob Job) : ScriptEffect;
 
-/// <summary>Log and publish an event about scripts.</summary>
+/// <summary>Asks the host to log and publish an event about a sentinel's notification or reconfiguration script.</summary>
 public sealed record ScriptEvent(EventLevel Level, string Channel, string Message) : ScriptEffect;

@@ -2,7 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Server.Administration;
 
-/// <summary>Reads replies that consist of names and values.</summary>
+/// <summary>Extracts named fields from INFO replies and from arrays of alternating names and values.</summary>
 internal static class ReplyFields
 {
     /// <summary>A field of a reply with alternating names and values; empty if there is none of that name.</summary>

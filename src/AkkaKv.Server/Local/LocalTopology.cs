@@ -67,7 +67,7 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
                 await StartAllAsync(plan, directory, progress, stop).ConfigureAwait(false);
                 progress($"{_children.Count} processes started");
 
-                // Poll one process at a time, because polling all of them would take processor time from their start.
+                // Check the child processes for readiness one at a time, because polling all of them at once would take CPU time that they need to start.
                 foreach (ChildProcess child in _children.OrderBy(child => child.Plan.Role))
                 {
                     await WaitAsync(child, () => TopologyReadinessCheck.IsReadyAsync(child.Plan, plan, stop), stop).ConfigureAwait(false);

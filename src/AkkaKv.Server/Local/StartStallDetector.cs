@@ -7,7 +7,7 @@ namespace AkkaKv.Server.Local;
 /// <param name="stillMax">The longest time without progress.</param>
 internal sealed class StartStallDetector(TimeSpan stillMax)
 {
-    /// <summary>The most processor time that a start needs. A process that has had less is being starved rather than stuck.</summary>
+    /// <summary>The most CPU time that a process needs to start. One that has used less may just be starved of CPU; beyond this limit, using CPU no longer counts as progress.</summary>
     private static readonly TimeSpan ProcessorTimeNeeded = TimeSpan.FromSeconds(10);
 
     /// <summary>An idle process uses less than this share of a processor.</summary>
@@ -17,7 +17,7 @@ internal sealed class StartStallDetector(TimeSpan stillMax)
     private TimeSpan _processorTime;
     private long _progress = -1;
 
-    /// <summary>Whether the start has failed. Call it periodically.</summary>
+    /// <summary>Whether a starting process has made no progress for so long that its start counts as failed. Call it periodically.</summary>
     /// <param name="now">The time since the start.</param>
     /// <param name="progress">Grows with every line that any process of the topology logs.</param>
     /// <param name="processorTime">The processor time that the process has used.</param>

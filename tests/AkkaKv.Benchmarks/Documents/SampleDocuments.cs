@@ -9,7 +9,7 @@ internal static class SampleDocuments
     /// <summary>The number of members of the <see cref="Wide"/> document.</summary>
     public const int WideMembers = 25_000;
 
-    /// <summary>The field that requests read and write: a string in the middle of <see cref="Record"/>.</summary>
+    /// <summary>The name of the JSON field that the benchmark reads and writes: a string in the middle of the 1 KB document <see cref="Record"/>.</summary>
     public const string Field = "field20";
 
     private static readonly (string Name, string Value)[] Fields = [.. Enumerable.Range(0, 40).Select(number => ($"field{number:D2}", (number % 4) switch
@@ -26,10 +26,10 @@ internal static class SampleDocuments
     /// <summary>The arguments of an HSET that makes a hash of the same fields.</summary>
     public static string RecordAsHash => string.Join(' ', Fields.Select(member => $"{member.Name} {member.Value.Trim('"')}"));
 
-    /// <summary>An object of 1 MB whose members are records.</summary>
+    /// <summary>A 1 MB JSON object whose members are 1 KB objects.</summary>
     public static string Nested => $"{{{string.Join(',', Enumerable.Range(0, RecordsInLarge).Select(number => $"\"item{number:D12}\":{Record}"))}}}";
 
-    /// <summary>An array of 1 MB whose elements are records.</summary>
+    /// <summary>A 1 MB JSON array whose elements are 1 KB objects.</summary>
     public static string List => $"[{string.Join(',', Enumerable.Repeat(Record, RecordsInLarge))}]";
 
     /// <summary>An object of 1 MB whose members are short strings.</summary>

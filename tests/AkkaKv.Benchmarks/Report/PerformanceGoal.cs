@@ -1,8 +1,6 @@
 namespace AkkaKv.Benchmarks.Report;
 
-/// <summary>
-/// A performance goal, shown as a row of the report's first table. The mode that measures it records the result in a file that the report names.
-/// </summary>
+/// <summary>A performance goal, shown as a row of the benchmark report's first table. The benchmark that measures it appends its result to a file chosen by the report generator.</summary>
 /// <param name="What">The name of the measured figure.</param>
 /// <param name="Limit">The value that still meets the goal.</param>
 /// <param name="IsMinimum">Whether the goal's limit is a minimum, so that higher values are better.</param>
@@ -51,7 +49,7 @@ internal sealed record PerformanceGoal(string What, double Limit, bool IsMinimum
 
     public void Record(double value) => Write(MarkdownTable.Number(value), IsMetBy(value) ? "yes" : "no");
 
-    /// <summary>Records a goal that each of several cases must meet.</summary>
+    /// <summary>Records the results of several benchmark cases, all of which must meet this performance goal.</summary>
     public void Record(IEnumerable<(string Name, double Value)> cases)
     {
         var sorted = cases.Where(one => double.IsFinite(one.Value)).OrderBy(one => one.Value).ToArray();

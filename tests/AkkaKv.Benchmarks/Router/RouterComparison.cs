@@ -3,10 +3,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Router;
 
-/// <summary>
-/// What the router costs: redis-benchmark at a single master, directly and through the router in turn. The router's processor time is compared with what the
-/// master takes for a direct request, because behind the router the master gets its requests in larger batches and takes less.
-/// </summary>
+/// <summary>Measures the router's overhead by running redis-benchmark against one master, alternately directly and through the router. The router's CPU time is compared with the master's CPU time for direct requests, because behind the router the master receives larger batches and needs less CPU.</summary>
 internal static class RouterComparison
 {
     /// <summary>The request count of the first run, which only estimates the rate. It is multiplied by the pipeline depth.</summary>

@@ -6,10 +6,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Benchmarks.Slots;
 
-/// <summary>
-/// Many real shards under three sentinels: what each process costs at rest, and what the death of one master means for its own clients and for those of another
-/// shard.
-/// </summary>
+/// <summary>Benchmarks a cluster of many shards and three sentinels. It measures each process's idle CPU and memory use, and how killing one master affects the clients of that shard and of another shard.</summary>
 internal static class ManyShardsProbe
 {
     private const int Keys = 20_000;
@@ -45,7 +42,7 @@ internal static class ManyShardsProbe
         var rounds = options.Rounds;
         var shares = new List<double[]>();
 
-        // Warm up for the same number of rounds, so that hot code is fully optimised.
+        // Warm up for as long as the measurement will take, so that the JIT has fully optimised the hot code.
         Thread.Sleep(rounds * options.RoundTime);
         for (var round = 0; round < rounds; round++)
         {

@@ -109,7 +109,7 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class LibraryTheoryAttribute : TheoryAttribute
 {
-    /// <summary>Looks for the library; without a name, checks only the requirements that all libraries share.</summary>
+    /// <summary>Skips the test if the named client library cannot run here. Without a name, checks only the requirements that all libraries share.</summary>
     public LibraryTheoryAttribute(string? library = null) =>
         Skip = LibraryFailoverFixture.WhyOff ?? ClientLibrary.All.SingleOrDefault(one => one.Name == library)?.WhyMissing();
 }

@@ -23,7 +23,7 @@ public sealed class StackExchangeJobRunner : IAsyncDisposable
         _working = WorkAsync();
     }
 
-    /// <summary>Connects through the router, or by sentinels.</summary>
+    /// <summary>Connects StackExchange.Redis to the cluster, either through the router or by asking the sentinels for the master.</summary>
     public static async Task<StackExchangeJobRunner> StartAsync(string way, IEnumerable<int> ports)
     {
         string addresses = string.Join(',', ports.Select(port => $"127.0.0.1:{port}"));

@@ -5,10 +5,10 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// <summary>The scripts under python-clients.</summary>
 public static class PythonScripts
 {
-    /// <summary>A Python with a current redis-py, under the name that tests/install-peers gives it.</summary>
+    /// <summary>The name under which tests/install-peers installs a Python interpreter with a current redis-py.</summary>
     public const string RedisPy = "python-redis-7";
 
-    /// <summary>A Python with RedisVL, which needs an older redis-py, under the name that tests/install-peers gives it.</summary>
+    /// <summary>The name under which tests/install-peers installs a Python interpreter with RedisVL. It is separate because RedisVL needs an older redis-py.</summary>
     public const string RedisVl = "python-redisvl";
 
     /// <summary>Runs a script to its end and asserts that it reports success.</summary>

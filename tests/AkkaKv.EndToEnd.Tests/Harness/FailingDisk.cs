@@ -1,9 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
-/// <summary>
-/// Makes fsync, write or rename fail for chosen files of real processes, below the runtime: failing-disk.c is compiled and preloaded. One process serves any
-/// number of cases.
-/// </summary>
+/// <summary>Makes fsync, write or rename fail for chosen files of real processes, by compiling failing-disk.c and loading it with LD_PRELOAD. The fault can be changed while a process runs, so one process can serve many test cases.</summary>
 public sealed class FailingDisk : IDisposable
 {
     private readonly TestDirectory _directory = new();
@@ -32,7 +29,7 @@ public sealed class FailingDisk : IDisposable
         return disk;
     }
 
-    /// <summary>The system's words for the error that an operation fails with.</summary>
+    /// <summary>The operating system's error message for a disk operation that is made to fail.</summary>
     public static string ErrorOf(string operation) => operation == "write" ? "No space left on device" : "Input/output error";
 
     /// <summary>Makes one kind of disk operation fail from now on for matching files, replacing any earlier fault.</summary>
@@ -58,6 +55,6 @@ public sealed class FailingDisk : IDisposable
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class FailingDiskFactAttribute : FactAttribute
 {
-    /// <summary>Looks for Linux and a C compiler.</summary>
+    /// <summary>Skips the test unless it runs on Linux and a C compiler is installed.</summary>
     public FailingDiskFactAttribute() => Skip = OperatingSystem.IsLinux() ? InstalledPrograms.WhyMissing("cc") : "needs Linux, to preload a library";
 }

@@ -25,7 +25,7 @@ public sealed class TestDirectory : IDisposable
         }
         catch (IOException)
         {
-            // A killed process may still be writing its last file; the system's temporary directory is cleaned by the system.
+            // Ignore the failure: a killed process may still be writing a file, and the operating system cleans up its temporary directory eventually.
         }
     }
 }

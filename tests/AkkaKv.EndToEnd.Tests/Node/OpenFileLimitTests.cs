@@ -69,7 +69,7 @@ public sealed class OpenFileLimitTests : IDisposable
         await client.CallAsync("EVAL", "return redis.call('SET', 'key', 'value')", "0");
         await other.CallAsync("PING");
 
-        // Long enough for threads without work to end.
+        // Wait long enough for the node's idle threads to exit.
         await Task.Delay(TimeSpan.FromSeconds(12));
         await LimitAsync(node, openFiles: 1);
         Assert.Equal(1, (await client.CallAsync("HSET", "hash", "field", "value")).Integer);

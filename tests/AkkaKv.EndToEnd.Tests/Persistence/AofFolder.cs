@@ -68,7 +68,7 @@ internal static class AofFolder
             }
         }
 
-        // Expired keys are removed on access; the digest would otherwise include those not yet accessed.
+        // Let the short-lived keys expire, and access them so that they are removed. The data digest would otherwise include expired keys.
         await Task.Delay(20);
         for (var database = 0; database < 4; database++)
         {

@@ -20,7 +20,7 @@ public sealed class PlainSentinelsTests
         servers.Start(servers.MasterPort, masterPort: null);
         Assert.Equal(master, await SentinelGroup.SettledAsync(sentinels.Ports, servers.Ports, old: servers.MasterPort));
 
-        // The last sentinel cannot rediscover the others, and must not fail over a master alone.
+        // Stop all sentinels and restart only one. It cannot rediscover the others, so it must remember them, or it could fail over a master on its own.
         foreach (var port in sentinels.Ports)
         {
             sentinels.Kill(port);
@@ -73,7 +73,7 @@ public sealed class PlainSentinelsTests
             await Eventually.TrueAsync(
                 $"sentinel {leader} leads", async () => (await RespConnection.OnceAsync(leader, "SENTINEL", "failover", "mymaster")).Text == "OK");
             master = await SentinelGroup.SettledAsync(sentinels.Ports, servers.Ports, old: master);
-            // A redis-sentinel that hears of another failover before its own has ended can stay with the wrong master.
+            // Wait for the leader to finish its failover, because a redis-sentinel that learns of another failover before then can keep reporting the wrong master.
             await Eventually.TrueAsync($"sentinel {leader} has ended", async () =>
                 !(await MasterAsync(leader))["flags"].Contains("failover_in_progress", StringComparison.Ordinal));
         }

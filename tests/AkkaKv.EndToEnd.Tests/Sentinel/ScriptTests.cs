@@ -54,7 +54,7 @@ public sealed class ScriptTests : IDisposable
         await using var group = await SentinelGroup.StartAsync(
             servers.MasterPort, replicas: 0, ours: 1, redis: 0, quorum: 1, masterSettings: $"notification-script = \"{script}\"");
         var port = group.OurPorts[0];
-        // The running script is the one that was started for the +monitor event.
+        // The sentinel has already started the notification script, for the +monitor event that it publishes at startup.
         var running = await PendingAsync(port, "running");
         Assert.Equal(script, running["argv"][0].Text);
         Assert.Equal("+monitor", running["argv"][1].Text);

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>The cluster managers of Redis 8.8 and Valkey 9.1, each at three masters of which the first reports version 8.8 and the others 7.0.</summary>
+/// <summary>Tests the <c>--cluster</c> commands of redis-cli 8.8 and valkey-cli 9.1 against three masters. The first master reports Redis version 8.8, and the others 7.0.</summary>
 public sealed class ClusterToolTests : IDisposable
 {
     private const int NodeCount = 3;
@@ -97,7 +97,7 @@ public sealed class ClusterToolTests : IDisposable
         }
     }
 
-    /// <summary>Sends a request for each key to every master, and counts the expected replies. The others are redirections.</summary>
+    /// <summary>Sends a request for each key to every master, and counts the replies that equal the expected text. Masters that do not own a key reply with a redirection instead.</summary>
     private async Task<int> CountAsync(string expected, Func<string, string[]> request)
     {
         int count = 0;

@@ -3,9 +3,7 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Checkers;
 
-/// <summary>
-/// Checks that a counter ends between the number of certain and of possible increments, and that no two increments return the same value under one master.
-/// </summary>
+/// <summary>Checks that a counter's final value is at least the number of increments that must have survived, and at most the number that may have been applied. Also checks that one master never returns the same value for two increments.</summary>
 public static class CounterTotalsChecker
 {
     private const string Check = "counters";
@@ -34,7 +32,7 @@ public static class CounterTotalsChecker
         var answered = new HashSet<(int Reign, long Value)>();
         foreach (Operation one in increments.Where(one => one.Outcome == OperationOutcome.Acknowledged && !IsWithin(one, allowed)))
         {
-            // Increments separated by a failover may return the same value, because the new master may lack the earlier one.
+            // Look for duplicate results only between failovers: a new master may have lost an increment, and then returns the same counter value again.
             int reign = allowed.Count(disturbance => disturbance.ToUs < one.InvokedUs);
             if (!answered.Add((reign, long.Parse(one.Value!, CultureInfo.InvariantCulture))))
             {

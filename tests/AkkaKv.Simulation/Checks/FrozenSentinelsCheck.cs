@@ -6,7 +6,7 @@ namespace AkkaKv.Simulation.Checks;
 /// <summary>Checks that a live master is not replaced because the sentinels were paused: their own pause does not count as its silence.</summary>
 internal static class FrozenSentinelsCheck
 {
-    /// <summary>Time for an election and a promotion after <c>down-after</c>.</summary>
+    /// <summary>The time that sentinels are given to elect a leader and promote a replica, once <c>down-after</c> has elapsed.</summary>
     private const long ReactionMs = 1_000;
 
     /// <summary>Pauses most sentinels of a healthy cluster for longer than <c>down-after</c>.</summary>
@@ -32,7 +32,7 @@ internal static class FrozenSentinelsCheck
 
         void OnLogged(Host sentinel, string line)
         {
-            // An operator's earlier action may still stop a master.
+            // A promotion is an error only if all masters are still running and meant to stay, because an earlier action of the simulated operator may have stopped one meanwhile.
             if (line.StartsWith("+promoted-slave", StringComparison.Ordinal)
                 && masters.TrueForAll(master => master.Host.IsWanted && master.Host.Process == master.Process))
             {

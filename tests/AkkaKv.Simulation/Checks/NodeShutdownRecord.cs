@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Tracks a data node from SIGTERM to its exit, and the processes that it could reach throughout.</summary>
+/// <summary>Tracks a data node's shutdown from SIGTERM to exit, including which other processes it could reach for that whole time.</summary>
 internal sealed class NodeShutdownRecord
 {
     private const long LookEveryMs = 200;
@@ -32,7 +32,7 @@ internal sealed class NodeShutdownRecord
 
     public long BegunAtMs { get; }
 
-    /// <summary>When the node was last seen waiting to stop.</summary>
+    /// <summary>The last time at which the data node was seen still running after its SIGTERM.</summary>
     public long SeenAtMs { get; private set; }
 
     /// <summary>Whether, for its whole shutdown, the node was healthy, knew every running sentinel, and no network link was cut.</summary>
@@ -43,7 +43,7 @@ internal sealed class NodeShutdownRecord
 
     public bool IsWaiting => !_process.Life.IsOver && !HasStopped;
 
-    /// <summary>The processes that should answer the node, and that were healthy and known to it throughout.</summary>
+    /// <summary>The processes that are expected to answer the stopping data node, and that were healthy and known to it during its whole shutdown.</summary>
     public IEnumerable<Host> Witnesses =>
         _witnesses.Where(witness => witness.Member.IsAlive && !witness.Host.Process!.WasSignalled).Select(witness => witness.Host);
 

@@ -16,7 +16,7 @@ internal sealed class SetAsideDataFilesChecker
 
     private SetAsideDataFilesChecker(ClusterSimulation world, Host node, long epoch) => (_world, _node, _process, _epoch) = (world, node, node.Process, epoch);
 
-    /// <summary>Watches a quorum member that has keys, until it enters an epoch after <paramref name="epoch"/>.</summary>
+    /// <summary>Starts checking that a quorum member keeps a copy of its files if its keys are overwritten. The check ends when the member enters an epoch after <paramref name="epoch"/>.</summary>
     public static void Watch(ClusterSimulation world, Host node, long epoch)
     {
         var checker = new SetAsideDataFilesChecker(world, node, epoch);
@@ -33,7 +33,7 @@ internal sealed class SetAsideDataFilesChecker
 
         _isOverwritten |= line.EndsWith("sync: Finished with success", StringComparison.Ordinal);
 
-        // After a partial resynchronisation the master has all of this node's data.
+        // A partial resynchronisation discards none of the node's data, so the node need not keep a copy of its files, and the check can stop.
         if (!_isOverwritten && line.StartsWith("Successful partial resynchronization", StringComparison.Ordinal))
         {
             Stop();

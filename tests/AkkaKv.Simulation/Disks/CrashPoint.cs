@@ -1,6 +1,6 @@
 namespace AkkaKv.Simulation.Disks;
 
-/// <summary>The calls to a disk at which a process can be made to die.</summary>
+/// <summary>The moments during disk I/O at which the simulator can crash a process.</summary>
 internal enum CrashPoint
 {
     /// <summary>Crash after any successful disk call that changes or syncs something.</summary>
@@ -9,6 +9,6 @@ internal enum CrashPoint
     /// <summary>Crash after a rename, when one file has changed and the others have not.</summary>
     AfterRename,
 
-    /// <summary>Crash when a write has stored only some of its bytes.</summary>
+    /// <summary>Crash the simulated process in the middle of a file write, after only some of the bytes are stored.</summary>
     InsideWrite,
 }

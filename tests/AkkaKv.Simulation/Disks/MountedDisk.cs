@@ -169,7 +169,7 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
         disk.CountOperation();
     }
 
-    /// <summary>Detaches a process that has ended from the disk.</summary>
+    /// <summary>Unmounts the simulated disk from a process that has ended, and drops the process's open files.</summary>
     public void End()
     {
         HasEnded = true;

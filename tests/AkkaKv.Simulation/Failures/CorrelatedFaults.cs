@@ -34,9 +34,7 @@ internal static class CorrelatedFaults
         return host.HasData && CauseAt(others.Where(other => other != survivor).Prepend(host), scene, "wipe");
     }
 
-    /// <summary>
-    /// Two or more sentinels are down for longer than any request timeout, mostly the first ones, which act first. The same cause may stop a data node, too.
-    /// </summary>
+    /// <summary>Kills two or more sentinels for longer than any request timeout. It usually picks the first in the list, because they are the first to act. It may also stop a data node at about the same time.</summary>
     private static bool StopSentinels(FaultContext scene, Host host)
     {
         var random = scene.Random;
@@ -51,10 +49,7 @@ internal static class CorrelatedFaults
         return true;
     }
 
-    /// <summary>
-    /// Redeploys the cluster. The processes end one after the other, so the data nodes differ in what they have. The sentinels had no volumes, and return with
-    /// empty disks.
-    /// </summary>
+    /// <summary>Simulates a redeployment of the cluster. The processes stop one after another, so the data nodes end up with different data. The sentinels have no persistent volumes, and restart with empty disks.</summary>
     private static bool Redeploy(FaultContext scene)
     {
         var (world, random) = (scene.World, scene.Random);
@@ -62,7 +57,7 @@ internal static class CorrelatedFaults
         var early = world.DataHosts.GroupBy(node => node.Plan.Shard).Select(shard => random.Chance(0.7) ? shard.First() : scene.Pick(shard)).ToList();
         foreach (var host in world.Hosts.Where(host => !host.HasSentinel && !(host.HasRouter && spareRouters)))
         {
-            // Only one node of a shard ends early, mostly its first, because a shard takes writes only as long as its majority runs.
+            // Kill only one node per shard early (usually the shard's first node), so that the remaining majority keeps accepting writes which that node misses.
             var leftMs = early.Contains(host) ? spreadMs : random.Between(0, spreadMs / 20);
             scene.Later(spreadMs - leftMs, () => scene.Lasting(leftMs, leftMs + (early.Contains(host) ? 1 : DowntimeMaxMs), () => scene.Cause("kill", host)));
         }

@@ -4,10 +4,7 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>
-/// Checks that without quorum replication, a slot move transfers ownership only after a replica of the target has the keys, unless all its replicas are down.
-/// The key checkers cannot detect a violation, because they allow any loss without a quorum.
-/// </summary>
+/// <summary>Checks that, without quorum replication, a slot move transfers ownership only after a replica of the target master has the keys, unless all those replicas are down. The simulation's data checks cannot detect a violation, because they tolerate any data loss when there is no quorum.</summary>
 internal sealed class HandoverChecker
 {
     private readonly ClusterSimulation _world;
@@ -41,7 +38,7 @@ internal sealed class HandoverChecker
 
         if (move.State == WatchedMove.Connecting)
         {
-            // If a later query finds the slot move still connecting, the replication offset read earlier is known to predate the copying of keys.
+            // The slot move is still connecting, so it has copied no keys yet. An offset read from the target before this status was requested therefore predates the copy.
             if (progress.LastRead is { } read && read.AtMs < move.AskedAtMs)
             {
                 progress.OffsetBeforeCopy = read.Offset;
@@ -81,10 +78,10 @@ internal sealed class HandoverChecker
     {
         public Host? Target => target;
 
-        /// <summary>The target's shard, with the processes that it had when the move began.</summary>
+        /// <summary>The hosts of the slot move's target shard, each with the process that it was running when the move began.</summary>
         public List<(Host Host, HostProcess? Process)> Shard => shard;
 
-        /// <summary>Skip the check: the target has changed, or the source considers all of the target's replicas down.</summary>
+        /// <summary>Whether this slot move is exempt from the check, because its target master has changed or the source considers all of the target's replicas down.</summary>
         public bool IsExempt { get; set; }
 
         public (long Offset, long AtMs)? LastRead { get; set; }

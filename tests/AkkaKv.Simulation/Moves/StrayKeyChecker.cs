@@ -6,12 +6,12 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>A backup from before a move has keys of slots that its shard no longer owns. The shard that loads it must not drop them in silence.</summary>
+/// <summary>Checks that a shard logs it when it loads a backup with keys of slots that it no longer owns, as happens if the backup predates a slot move. Such keys must not be dropped silently.</summary>
 internal static partial class StrayKeyChecker
 {
     private const long AnswerMaxMs = 6_000;
 
-    /// <summary>Runs a restore, and checks that one of the shard's nodes logs the stray keys, if there are any.</summary>
+    /// <summary>Runs a restore. If the backup has keys of slots that the shard does not own, checks that one of the shard's nodes logs this.</summary>
     public static void Check(ClusterSimulation world, List<Host> shard, byte[] backup, Action restore)
     {
         var keys = LastingKey().Matches(Encoding.Latin1.GetString(backup)).Select(match => match.Value).ToList();
@@ -52,9 +52,7 @@ internal static partial class StrayKeyChecker
             : [];
     }
 
-    /// <summary>
-    /// Matches the keys of sequential clients, which never expire during a simulation. Their names are too short to be compressed in an RDB file.
-    /// </summary>
+    /// <summary>Matches the names of the workload's keys that never expire during a simulation. The names are too short to be compressed, so they can be found in an RDB file's raw bytes.</summary>
     [GeneratedRegex(@"\{w\d+\}\d:(string|list|hash)")]
     private static partial Regex LastingKey();
 }

@@ -14,7 +14,7 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
         Assert.Equal("OK", Ask(master, "SET", "key", "before"));
         Kill(replicas);
 
-        // This DEL changes nothing, so it does not wait for a confirmation.
+        // Poll with a DEL of a missing key: it counts as a write but changes nothing, so its reply does not wait for replicas to confirm it.
         AwaitReply("NOREPLICAS", master, "DEL", "nothing");
         Assert.Equal("before", Ask(master, "GET", "key"));
         Assert.StartsWith("NOQUORUM", Ask(Sentinel, "SENTINEL", "CKQUORUM", "mymaster"));
@@ -57,7 +57,7 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
         AwaitPresent("3/3");
         Assert.Equal("OK", Ask(Router, "CONFIG", "REWRITE"));
 
-        // The two nodes left are a majority only because the quorum has three members again, not four.
+        // Kill two replicas. The two remaining nodes form a majority only if the quorum has really shrunk from four members back to three.
         Kill(replicas[..2]);
         Assert.Equal("OK", Ask(Router, "SET", "key", "value"));
         AwaitPresent("2/3");
@@ -75,7 +75,7 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
         var (client, replicas, replies) = (Connect(Router), Replicas, new List<string?>());
         Assert.Equal("PONG", Ask(client, "PING"));
 
-        // The router sends a script over the client's dedicated connection to the master, as it does MULTI.
+        // Write with EVAL, because the router sends both scripts and MULTI over the client's dedicated connection to the master.
         Pause(replicas);
         client.Send([["EVAL", "return redis.call('SET', 'key', 1)", "0"], ["MULTI"]], 30_000,
             (all, _) => replies.AddRange(all.Select(reply => reply?.Text.Split(' ')[0])));

@@ -12,7 +12,7 @@ internal sealed class ClientLink(IClientNetwork network, EventQueue queue, strin
     private IClientSocket? _socket;
     private byte[] _unread = [];
 
-    /// <summary>A reply that no request waits for: a message to a subscriber. Without a handler it is a violation.</summary>
+    /// <summary>Raised for a message that answers no request, such as a Pub/Sub message. If there is no handler, such a message fails the simulation.</summary>
     public event Action<RespValue>? Pushed;
 
     public bool IsOpen => _socket is not null;
@@ -22,10 +22,10 @@ internal sealed class ClientLink(IClientNetwork network, EventQueue queue, strin
     /// <summary>Whether the server has ended the last connection in an orderly way.</summary>
     public bool WasClosedByServer { get; private set; }
 
-    /// <summary>Sends one command. <paramref name="done"/> is called once, and never from inside this call; null: no answer.</summary>
+    /// <summary>Sends one command. <paramref name="done"/> is called once, never from inside this call, with the reply or with null if none arrived.</summary>
     public void Call(string[] command, long timeoutMs, Action<RespValue?> done) => Send([command], timeoutMs, (replies, _) => done(replies[0]));
 
-    /// <summary>Sends a pipeline. <paramref name="done"/> gets a reply or null for each command, and false if the server cannot have got any.</summary>
+    /// <summary>Sends a pipeline of commands. <paramref name="done"/> receives each command's reply (null if none arrived), and a flag that is false if the server cannot have received any of the commands.</summary>
     public void Send(IReadOnlyList<string[]> commands, long timeoutMs, Action<RespValue?[], bool> done)
     {
         var bytes = new ArrayBufferWriter<byte>();

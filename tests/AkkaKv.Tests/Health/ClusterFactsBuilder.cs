@@ -53,13 +53,13 @@ internal sealed class ClusterFactsBuilder
 
     public ClusterFactsBuilder Views(Func<SentinelOutlook, SentinelOutlook> change) => Do(() => _changes.Add(change));
 
-    /// <summary>Changes the shard in the view of one sentinel, or of all.</summary>
+    /// <summary>Changes what one sentinel, or every sentinel if none is named, reports about the shard.</summary>
     public ClusterFactsBuilder Shard(Func<MasterOutlook, MasterOutlook> change, string? at = null) =>
         Views(view => at is null || view.Self.Name == at ? view with { Masters = [change(view.Masters[0])] } : view);
 
     public ClusterFactsBuilder AskedAt(NodeReport own) => Do(() => Own = own);
 
-    /// <summary>Diagnoses the cluster. The sentinels' views pass through their JSON form, as between two releases.</summary>
+    /// <summary>Computes the cluster's health status. The sentinels' reports are serialized to JSON and back first, as they are between nodes of different releases.</summary>
     public ClusterStatus Diagnose()
     {
         PeerOutlook[] peers = [.. Three.Select(i => new PeerOutlook(_sentinels[i].Address, _deadSentinels.Contains(i), false) { Id = _sentinels[i].Id })];

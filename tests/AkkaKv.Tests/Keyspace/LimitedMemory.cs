@@ -36,7 +36,7 @@ internal sealed unsafe class LimitedMemory : MemorySource
 
     public override void Populate(byte* block, nuint size)
     {
-        // All blocks are backed by real memory.
+        // There is nothing to prefault, because this test allocator's blocks are already backed by real memory.
     }
 
     public override byte* Allocate(nuint size) => Take((byte*)NativeMemory.Alloc(Check(size)), size, zeroed: false);

@@ -9,7 +9,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Remoting;
 
-/// <summary>Heartbeats beside Akka.Remote's messages on one connection.</summary>
+/// <summary>Tests heartbeats that bypass Akka.Remote but share one connection with its messages.</summary>
 public sealed class HeartbeatLinkTests
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
@@ -17,7 +17,7 @@ public sealed class HeartbeatLinkTests
     [Fact]
     public async Task Heartbeats_come_to_bypass_remoting_and_never_overtake_its_messages()
     {
-        // On the thread pool, remoting is sure to be slower than the heartbeat path.
+        // Run Akka.Remote on the default thread pool, so that its messages are sure to be slower than the heartbeats that bypass it.
         using var a = new TestNodeActorSystem(settings: "akka.remote.use-dispatcher = akka.actor.default-dispatcher");
         using var b = new TestNodeActorSystem();
         a.Forward("source");

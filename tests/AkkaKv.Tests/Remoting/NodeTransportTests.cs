@@ -100,7 +100,7 @@ public sealed class NodeTransportTests : IDisposable
         Assert.Equal("after", await early.At(node, "echo").Ask<string>("after", Deadline));
     }
 
-    /// <summary>With Akka.NET's own transport and TLS, one failed handshake ends the node that has called.</summary>
+    /// <summary>A failed outgoing handshake must not stop the node. With Akka.NET's built-in transport and TLS, it shuts down the node that opened the connection.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -181,7 +181,7 @@ public sealed class NodeTransportTests : IDisposable
         var young = Start(port: old.Address.Port!.Value);
         young.Echo("echo");
 
-        // A message sent while the address is still considered dead is lost; the next one is not.
+        // Retry until the restarted node answers, because a message is lost if it is sent while the node's address is still considered dead.
         var answer = "";
         using var deadline = new CancellationTokenSource(Deadline);
         while (answer.Length == 0)

@@ -19,7 +19,7 @@ public sealed class ReplicaRosterTests
         Assert.Null(_roster.FindSynced(100));
         Assert.Equal(40, _roster.Find("A", 6380)?.Offset);
 
-        // An acknowledgement that was still in flight when the replica lost power.
+        // Deliver a late acknowledgement from the replica's old connection, sent before the replica lost power. It must not count.
         _roster.Acknowledge(1, 120, 5_000 + ReplicaRoster.TwinAfterMs - 1);
         Assert.Null(_roster.FindSynced(100));
     }

@@ -7,7 +7,7 @@ internal sealed class TestCluster(params TestNode[] nodes)
 
     public long Now { get; private set; }
 
-    /// <summary>Lets the nodes work until nothing more happens at this moment.</summary>
+    /// <summary>Runs the test nodes until all are idle, without advancing the simulated clock.</summary>
     public void Settle(int pieceMax = PieceMax)
     {
         for (var isBusy = true; isBusy;)

@@ -56,7 +56,7 @@ public class AdaptiveDownTimeoutTests
     {
         for (var end = probe.Now + (seconds * 1_000); probe.Now < end;)
         {
-            // The next PING is due, and its answer is delayed. A link that is replaced meanwhile connects at once.
+            // Advance to the next PING and delay its reply. If the sentinel reconnects meanwhile, let the new connection succeed at once.
             probe.Pass(200);
             var link = probe.LastLink;
             probe.Pass(lateMs);

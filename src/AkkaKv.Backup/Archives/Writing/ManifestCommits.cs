@@ -11,7 +11,7 @@ internal static class ManifestCommits
 {
     private const int TakeoverAttempts = 5;
 
-    /// <summary>Begins a backup run, and returns the backup's folder with the manifest on which the run builds.</summary>
+    /// <summary>Begins a backup run. Returns the backup's folder, including the initial manifest that the run will add to.</summary>
     public static async Task<BackupFolder> BeginAsync(ArchiveFiles files, ArchiveOptions options, CancellationToken stop)
     {
         foreach (var other in await BackupFolder.LoadAllAsync(files, stop))
@@ -30,7 +30,7 @@ internal static class ManifestCommits
         return new BackupFolder(files, name) { Manifest = Manifest.Empty with { Run = 1, Writer = writer, ClusterId = options.ClusterId } };
     }
 
-    /// <summary>Makes a manifest the newest one, and deletes the older ones. Returns false if another writer has taken over the backup.</summary>
+    /// <summary>Commits a new manifest for a backup, and deletes the older manifests. Returns false if another process has taken over writing the backup.</summary>
     public static async Task<bool> TryCommitAsync(ArchiveFiles files, BackupFolder backup, Manifest manifest, bool writesSpare, CancellationToken stop)
     {
         var name = ArchiveNames.Root(backup.Name, ArchiveNames.ManifestPrefix, manifest.Sequence);
@@ -40,7 +40,7 @@ internal static class ManifestCommits
             return false;
         }
 
-        // The manifest's name is also free if another "backup follow" process has used it, committed a later manifest and deleted this one.
+        // Creating the manifest file does not prove that this process is still the backup's writer: another "backup follow" process may have used the same name, committed a later manifest and deleted the earlier file.
         var entries = await files.ListAsync(backup.Name, stop);
         var isOvertaken = entries.Files.Any(file => ArchiveNames.SequenceOf(file, ArchiveNames.ManifestPrefix) > manifest.Sequence);
         var predecessor = manifest.Sequence > 1

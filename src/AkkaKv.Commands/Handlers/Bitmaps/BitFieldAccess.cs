@@ -11,7 +11,7 @@ public static class BitFieldAccess
         return (ulong)(window >> below) & (ulong.MaxValue >> (64 - bits));
     }
 
-    /// <summary>Writes the low <paramref name="bits"/> bits of <paramref name="pattern"/>; they must lie inside the value.</summary>
+    /// <summary>Writes the low <paramref name="bits"/> bits of <paramref name="pattern"/> into a string value at a bit offset. The string must already be long enough.</summary>
     public static void Write(Span<byte> value, long offset, int bits, ulong pattern)
     {
         int below = WindowBits - (int)(offset & 7) - bits;
@@ -25,7 +25,7 @@ public static class BitFieldAccess
         }
     }
 
-    // A field of 64 bits that does not start at a byte's first bit touches nine bytes.
+    // The most bytes that a bit field can span: a 64-bit field that is not byte-aligned touches nine.
     private const int WindowBytes = 9;
     private const int WindowBits = WindowBytes * 8;
 

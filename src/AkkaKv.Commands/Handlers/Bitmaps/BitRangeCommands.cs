@@ -82,7 +82,7 @@ internal static class BitRangeCommands
         (long first, long last) = ToBits(start, end, inBits);
         long found = BitRange.Find(value, wanted == 1, first, last);
 
-        // Without an end the value counts as followed by zeros, so a search for a zero always succeeds.
+        // If BITPOS has no end argument, the string is treated as padded with zero bits, so a search for a 0 bit always succeeds.
         bool hasEnd = context.Args.Count >= 5;
         context.Reply.Integer(found < 0 && wanted == 0 && !hasEnd ? value.Length * 8L : found);
     }
@@ -106,7 +106,7 @@ internal static class BitRangeCommands
             return false;
         }
 
-        // Redis 7.0 replies to a reversed pair of negative offsets before it validates the unit.
+        // If both offsets are negative and start is greater than end, Redis 7.0 replies without validating the BYTE or BIT argument.
         bool inBits = false;
         bool ignoresUnit = start < 0 && end < 0 && start > end && !context.Settings.RepliesAsRedis8;
         if (!ignoresUnit && !TryParseUnit(context, 4, out inBits))

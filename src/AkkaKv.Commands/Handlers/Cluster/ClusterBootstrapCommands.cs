@@ -139,7 +139,7 @@ internal static class ClusterBootstrapCommands
         }
     }
 
-    /// <summary>Makes the current bootstrap state visible to clients.</summary>
+    /// <summary>Updates the cluster topology that clients see with the nodes and slots that have been set up so far for a new cluster.</summary>
     public static void PublishView(ClusterState cluster, ClusterBootstrap gathering) => cluster.Learn(gathering.View());
 
     private static (ClusterState Cluster, ClusterBootstrap Gathering)? Find(CommandContext context)

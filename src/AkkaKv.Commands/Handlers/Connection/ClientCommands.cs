@@ -51,8 +51,7 @@ internal static class ClientCommands
 
         var text = new StringBuilder();
 
-        // A router's client has a connection to several shards. While the client is blocked, the router's CLIENT LIST shows its line from the shard where it is
-        // blocked, instead of from the shard that usually lists it.
+        // A router opens connections to several shards for one client, and normally only one shard lists that client. Also list an additional connection while it is blocked, so that the router's CLIENT LIST can show the blocked state.
         foreach (ClientSession session in sessions.Where(
             session => RouterReconnectHistory.IsClientTo(context.Session, session) || session is { Router.Role: RouterLinkRole.Extra, Blocked: not null }))
         {
@@ -170,7 +169,7 @@ internal static class ClientCommands
         }
         else if (context.IsWord(2, "OFF"u8))
         {
-            // CLIENT REPLY OFF takes effect at once, because it also applies to the rest of a transaction.
+            // Mute replies immediately, so that CLIENT REPLY OFF inside a transaction also silences the transaction's remaining commands.
             session.ReplyMode = ReplyMode.Off;
             session.Reply.Muted = true;
         }
@@ -187,7 +186,7 @@ internal static class ClientCommands
         }
     }
 
-    /// <summary>Whether the request is Redis's CLIENT LIST ID form, which keeps the order of the ids and has its own errors.</summary>
+    /// <summary>Whether the request is CLIENT LIST ID with only ids and no other filter. As in Redis, this form lists the clients in the order given and has its own error messages.</summary>
     private static bool ListsOnlyIds(CommandContext context)
     {
         bool isOnlyIds = context.Args.Count > 3 && context.IsWord(2, "ID"u8);

@@ -26,7 +26,7 @@ internal sealed class JsonWorkspace
 
     public JsonWriter Writer { get; } = new();
 
-    /// <summary>Whether the running command has looked at a document.</summary>
+    /// <summary>Whether the running command has already accessed a JSON document.</summary>
     public bool HasDocument { get; set; }
 
     /// <summary>Whether the running command has edited a JSON document and has not yet reported the change to the engine.</summary>
@@ -42,7 +42,7 @@ internal sealed class JsonWorkspace
     /// <summary>Returns a reused buffer of numbers. A command can use one such buffer at a time.</summary>
     public Span<long> Numbers(int count, long initial) => Filled(_numbers, count, initial);
 
-    /// <summary>Ends a command and releases buffers that have grown large.</summary>
+    /// <summary>Resets the JSON buffers at the end of a command, and releases those that have grown large.</summary>
     public void Reset()
     {
         (HasDocument, HasEdited) = (false, false);

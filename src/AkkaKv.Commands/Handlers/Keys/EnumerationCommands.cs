@@ -114,9 +114,7 @@ internal static class EnumerationCommands
         context.Reply.NullBulk();
     }
 
-    /// <summary>
-    /// The time against which expiry is checked. A client that imports data in import-mode also sees expired keys, since only that client can remove them.
-    /// </summary>
+    /// <summary>The time against which key expiry is checked. For the client that imports data in <c>import-mode</c>, no key counts as expired, because only that client can remove such keys and so must see them.</summary>
     private static long ExpiryClockMs(CommandContext context) => context.Session.IsImportSource && context.Settings.ImportMode ? long.MinValue : context.NowMs;
 
     private static bool TryParseScanOptions(CommandContext context, ref KeyCollector collector, out long count)
@@ -170,7 +168,7 @@ internal static class EnumerationCommands
         /// <summary>The keys of other shards' slots, which are hidden from clients.</summary>
         public ForeignSlotKeys Foreign;
 
-        /// <summary>Matching keys that have expired, to be removed afterwards. If null, they are only skipped.</summary>
+        /// <summary>Collects the keys that match the pattern but have expired, so that they can be deleted after the scan. If null, such keys are only skipped.</summary>
         public List<byte[]>? Expired;
 
         /// <summary>How many keys were visited.</summary>

@@ -49,7 +49,7 @@ internal static class MigrateCommand
         context.Engine.Block(context.Session, new BlockedOnMigrateTarget(migration) { DeadlineMs = long.MaxValue });
     }
 
-    /// <summary>Writes AUTH and SELECT, and returns the number of commands written.</summary>
+    /// <summary>Writes the commands that MIGRATE sends before the keys: AUTH, if there is a password, and SELECT. Returns how many it wrote.</summary>
     private static int WritePreliminaries(CommandContext context, MigrationRequest request, OutputBuffer output)
     {
         int count = 1;
@@ -91,7 +91,7 @@ internal static class MigrateCommand
             long ttlMs = expires ? entry.ExpireAtMs - context.NowMs : 0;
             if (ttlMs < 0)
             {
-                // The key has expired but is still visible, as happens when a replica runs its master's commands. An expired key is not worth migrating.
+                // Do not migrate an expired key. The lookup can still return one, for example when a replica runs its master's commands.
                 continue;
             }
 

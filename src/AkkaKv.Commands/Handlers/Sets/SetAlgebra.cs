@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Sets;
 
 namespace AkkaKv.Commands.Handlers.Sets;
 
-/// <summary>Union, intersection and difference, with Redis 7.0's algorithms, because they determine the encoding of a stored result.</summary>
+/// <summary>Computes set union, intersection and difference. It uses Redis 7.0's algorithms, because the algorithm determines the encoding of a stored result.</summary>
 internal static class SetAlgebra
 {
     /// <summary>Adds all members of all sets to the result.</summary>

@@ -13,7 +13,7 @@ internal static class AddCommand
 {
     private const int EfDefault = 200;
 
-    /// <summary>The lowest level of the HNSW graph has 2 * M links per element, each with an id and a distance.</summary>
+    /// <summary>The memory that a vector set element needs per unit of the HNSW parameter M: the graph's lowest level has 2 * M links per element, each with an id and a distance.</summary>
     private const int BytesPerM = 2 * (sizeof(int) + sizeof(float));
 
     public static void Run(CommandContext context)
@@ -71,7 +71,7 @@ internal static class AddCommand
             }
             else
             {
-                // In Redis, CAS only selects a thread, so it is ignored here.
+                // VADD's CAS option is accepted but ignored: in Redis it only moves part of the work to another thread.
                 isValid = context.Require(context.IsWord(index, "CAS"u8), "ERR invalid option after element"u8);
             }
         }
@@ -118,7 +118,7 @@ internal static class AddCommand
         return shape.IsValid;
     }
 
-    /// <summary>Checks and projects the client's vector, giving the vector to store.</summary>
+    /// <summary>Validates the vector of a VADD and, if the set uses REDUCE, replaces it with its lower-dimensional projection.</summary>
     private static bool TryPrepare(CommandContext context, VectorSetParameters shape, ref Span<float> vector)
     {
         if (!LargeAllocationCheck.Allows(context, (shape.Dimensions * sizeof(float)) + (shape.M * BytesPerM)))
@@ -158,6 +158,6 @@ internal static class AddCommand
         context.Reply.Boolean(isAdded);
     }
 
-    /// <summary>The options after the element. <paramref name="AttributesAt"/> is the argument index after SETATTR, or 0.</summary>
+    /// <summary>The options of a VADD command. <paramref name="AttributesAt"/> is the index of the argument after SETATTR, or 0 without SETATTR.</summary>
     private readonly record struct VectorAddOptions(Quantization Quantization, int M, int Ef, int AttributesAt);
 }

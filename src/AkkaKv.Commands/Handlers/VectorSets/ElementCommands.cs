@@ -52,7 +52,7 @@ internal static class ElementCommands
         }
     }
 
-    /// <summary>VLOAD key element attributes record: our own command, by which a set that is too large for RESTORE moves to another shard.</summary>
+    /// <summary>VLOAD key element attributes record: an AkkaKv command that loads one element of a vector set. Slot moves use it for sets that are too large for RESTORE.</summary>
     public static void Load(CommandContext context)
     {
         Arguments args = context.Args;

@@ -8,13 +8,10 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
 
-/// <summary>
-/// A VSIM that runs in steps between other requests, and looks up its key before each step. If the set is gone, the request is executed again, and gets the
-/// reply that is correct by then: another set's result, an empty result or a redirection.
-/// </summary>
+/// <summary>A VSIM search that runs incrementally between other requests, and looks up its key again each time it resumes. If the vector set is gone, the request is executed again from the start, and may then return another set's result, an empty result or a redirection.</summary>
 internal sealed class IncrementalSimilaritySearch
 {
-    // The most comparisons per step for a search with a filter or many results, because filtering or copying an element costs much more than comparing it.
+    // The most vector comparisons that a VSIM makes before yielding to other requests, if it has a filter or asks for many results. The limit is low because filtering or copying an element costs much more than comparing it.
     private const int CostlyComparisonsPerStep = 32;
     private const int ManyResults = 100;
     private const int ResultsPerStep = 256;
@@ -87,7 +84,7 @@ internal sealed class IncrementalSimilaritySearch
         }
     }
 
-    /// <summary>Compiles a private copy of the filter, because other commands reuse the thread's program between steps.</summary>
+    /// <summary>Compiles the VSIM filter into a program owned by this search. The thread's shared program cannot be used, because other commands overwrite it while the search is suspended.</summary>
     private FilterEvaluator? CreateFilter()
     {
         if (_filter is null)

@@ -46,9 +46,7 @@ internal sealed record QueryStage(string Name, string Fingerprint, ReadOnlyMemor
         return new QueryStage(context.Name(3), context.Name(4), inputs);
     }
 
-    /// <summary>
-    /// A fingerprint of an index definition, equal on shards that define the index alike. It includes the index's own name, which an alias hides.
-    /// </summary>
+    /// <summary>A hash of a search index's definition, which is equal on shards that have the same definition. It covers the index's real name, since a query may name only an alias.</summary>
     public static string FingerprintOf(IndexDefinition index)
     {
         var words = new OwnedArguments(DefinitionWriter.ToArguments(index with { SkipsInitialScan = false }));

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Values.BloomFilters;
 
-/// <summary>An item's two hashes. Probe i of a layer is the bit (first + i * step) modulo the layer's bits, where the sum wraps at 64 bits.</summary>
+/// <summary>The two hashes of an item in a Bloom filter. The item's ith bit position is (first + i * step) modulo the number of bits in the filter layer, where the sum wraps at 64 bits.</summary>
 internal readonly record struct BloomHash(ulong First, ulong Step)
 {
     private const ulong WideSeed = 0xc6a4a7935bd1e995;
@@ -21,7 +21,7 @@ internal readonly record struct BloomHash(ulong First, ulong Step)
     }
 }
 
-/// <summary>Tests and sets the bits of items in one layer.</summary>
+/// <summary>Tests and sets an item's bits in one layer (sub-filter) of a scalable Bloom filter.</summary>
 internal unsafe struct BloomLayerBitAccessor(BloomLayer layer)
 {
     // A full Bloom filter layer has half of its bits set, so testing four bits rejects fifteen of sixteen absent items. The four bits are read without a branch

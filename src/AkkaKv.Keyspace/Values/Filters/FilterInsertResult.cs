@@ -1,17 +1,17 @@
 namespace AkkaKv.Keyspace.Values.Filters;
 
-/// <summary>The outcome of adding an item to a filter. Only <see cref="Added"/> has changed it.</summary>
+/// <summary>The outcome of adding an item to a Bloom or cuckoo filter. The filter has changed only if the outcome is <see cref="Added"/>.</summary>
 public enum FilterInsertResult
 {
     /// <summary>The item was added to the Bloom or cuckoo filter.</summary>
     Added,
 
-    /// <summary>The filter seems to have the item already.</summary>
+    /// <summary>The item was not added, because the Bloom or cuckoo filter already seems to contain it. This may be a false positive.</summary>
     Present,
 
-    /// <summary>There is no room, and the filter was created not to grow.</summary>
+    /// <summary>The item was not added, because the Bloom or cuckoo filter is full and was created as non-scaling.</summary>
     Full,
 
-    /// <summary>The filter has no room until it gets another layer. The caller decides whether the filter may grow.</summary>
+    /// <summary>The item was not added, because the Bloom or cuckoo filter needs another layer (sub-filter) first. The caller decides whether the filter may grow.</summary>
     NeedsLayer,
 }

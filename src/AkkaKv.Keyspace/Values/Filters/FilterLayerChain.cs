@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Values.Filters;
 
-/// <summary>One layer of a filter: a block of bits or buckets, with its type-specific parameters.</summary>
+/// <summary>One layer (sub-filter) of a Bloom or cuckoo filter: its array of bits or buckets, and its parameters.</summary>
 internal unsafe struct FilterLayer<TShape>
     where TShape : unmanaged
 {
@@ -15,7 +15,7 @@ internal unsafe struct FilterLayer<TShape>
     public readonly Span<byte> Bytes => new(Data, Length);
 }
 
-/// <summary>The layers of a filter, oldest first. Each has a block of its own, so growing copies no data.</summary>
+/// <summary>The layers (sub-filters) of a Bloom or cuckoo filter, oldest first. Each layer is a separate allocation, so growing the filter copies no data.</summary>
 internal unsafe struct FilterLayerChain<TShape>
     where TShape : unmanaged
 {
@@ -61,7 +61,7 @@ internal unsafe struct FilterLayerChain<TShape>
         Layers = null;
     }
 
-    /// <summary>The bytes from <paramref name="offset"/>, counted across all layers, to the end of that layer; empty if the offset is out of range.</summary>
+    /// <summary>Treats the filter's layers as one byte sequence, and returns the bytes from <paramref name="offset"/> to the end of the layer that contains it; empty if the offset is out of range.</summary>
     public readonly Span<byte> From(long offset)
     {
         for (var index = 0; index < Count && offset >= 0; offset -= Layers[index++].Length)

@@ -4,14 +4,14 @@ using System.Text.Unicode;
 namespace AkkaKv.Keyspace.Values.Json;
 
 /// <summary>Reads the CBOR in which Redis 8.8 saves a document. Arrays of one number type are typed arrays (RFC 8746), little-endian.</summary>
-/// <remarks>System.Formats.Cbor stops at 64 levels unless a switch of the whole process is set, which an embedded node must not do.</remarks>
+/// <remarks>System.Formats.Cbor is not used, because it allows only 64 levels of nesting unless a process-wide switch is set, and a node embedded in another application must not set that switch.</remarks>
 internal static class JsonCborReader
 {
     // The low five bits of a CBOR item's first byte are a number if below this value; otherwise they give the size of the number that follows.
     private const int FirstSized = 24;
     private const int LastSized = 27;
 
-    // The first bytes of CBOR's major type 7: simple values and floats.
+    // The initial bytes that identify false, true, null and floats in CBOR (major type 7).
     private const byte False = 0xF4;
     private const byte True = 0xF5;
     private const byte Null = 0xF6;
@@ -231,9 +231,7 @@ internal static class JsonCborReader
         }
     }
 
-    /// <summary>
-    /// Aborts loading an oversized document early. A packed value is never twice as long as its text size, so no document within the limit is refused.
-    /// </summary>
+    /// <summary>Aborts loading an oversized JSON document early. The binary encoding is less than twice the size of the JSON text, so no document within the text size limit is refused.</summary>
     private static void ThrowIfTooLarge(JsonBuilder builder)
     {
         if (builder.Length > 2 * JsonLimits.TextSizeMax)

@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// <summary>Reads a number of JSON text. One without a fraction and an exponent is an integer if it fits 64 bits; any other is the nearest double.</summary>
 internal static class JsonNumberReader
 {
-    // This many digits never overflow a signed 64-bit integer.
+    // The largest number of decimal digits that always fits in a signed 64-bit integer.
     private const int SafeDigits = 18;
 
     /// <summary>Reads the number at <paramref name="at"/> and advances past it. Returns null, or an error message for the new position.</summary>
@@ -64,7 +64,7 @@ internal static class JsonNumberReader
 
     private static bool TryWriteShort(JsonBuilder builder, bool isNegative, long digits, int scale)
     {
-        // Only a float can keep the sign of zero.
+        // Negative zero must be stored as a float, because the integer and decimal encodings would lose its sign.
         if (isNegative && digits == 0)
         {
             return false;

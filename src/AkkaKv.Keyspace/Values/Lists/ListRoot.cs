@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>The root of a large list: a chain of nodes, each with some consecutive elements.</summary>
+/// <summary>The header of a large list value, which is stored as a doubly linked list of nodes that each hold several consecutive elements.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ListRoot
 {
@@ -23,9 +23,7 @@ internal unsafe struct ListRoot
     /// <summary>Bytes of the heap that the list's nodes take.</summary>
     public long Bytes;
 
-    /// <summary>
-    /// The number under which <see cref="Snapshots.LargeValueSnapshotRegistry"/> lists the snapshots iterating over the list; 0 if there are none.
-    /// </summary>
+    /// <summary>The id by which <see cref="Snapshots.LargeValueSnapshotRegistry"/> finds the snapshots that are iterating over this list; 0 if there are none.</summary>
     public uint SnapshotLink;
 
     /// <summary>Whether Redis 8 would call the list a quicklist: it has outgrown one listpack, and has not shrunk to half of one since.</summary>
@@ -111,7 +109,7 @@ internal unsafe struct ListRoot
     /// <summary>Links a node at the end of the list.</summary>
     public void LinkLast(ListNode node) => LinkBetween(Last, node, default);
 
-    /// <summary>Puts a node between two neighbours, of which one or both may be missing.</summary>
+    /// <summary>Inserts a node into the linked list between two neighbours, either or both of which may be null.</summary>
     public void LinkBetween(ListNode previous, ListNode node, ListNode next)
     {
         node.Previous = previous;
@@ -120,7 +118,7 @@ internal unsafe struct ListRoot
         NodeCount++;
     }
 
-    /// <summary>Replaces a node in the chain with another.</summary>
+    /// <summary>Replaces one node of the linked list with another.</summary>
     public void Exchange(ListNode old, ListNode node)
     {
         node.Previous = old.Previous;
@@ -128,7 +126,7 @@ internal unsafe struct ListRoot
         LinkAround(node);
     }
 
-    /// <summary>Unlinks a node from the list.</summary>
+    /// <summary>Removes a node from the linked list, without freeing it.</summary>
     public void Unlink(ListNode node)
     {
         var (previous, next) = (node.Previous, node.Next);

@@ -137,10 +137,7 @@ internal static class Listpack
         return at + ListpackEntry.SizeAt(in EntryAt(pack, at));
     }
 
-    /// <summary>
-    /// The first entry from <paramref name="from"/> on that holds the element, passing over <paramref name="skip"/> entries after each one that was compared;
-    /// -1 if there is none. <paramref name="from"/> may be -1.
-    /// </summary>
+    /// <summary>Returns the offset of the first listpack entry at or after <paramref name="from"/> that equals the element, or -1. After each comparison, <paramref name="skip"/> entries are skipped, such as a hash's values. If <paramref name="from"/> is -1, nothing is found.</summary>
     public static int Find(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> element, int from, int skip) => Find(pack, Element.Canonical(element), from, skip);
 
     /// <summary>Finds the offset of an element in a listpack, or -1. The element must already be in <see cref="Element.Canonical"/> form.</summary>
@@ -169,10 +166,7 @@ internal static class Listpack
     /// <summary>Bytes that an integer takes in a listpack, including the trailing length field.</summary>
     public static int EncodedSize(long integer) => ListpackEntry.Size(integer);
 
-    /// <summary>
-    /// Inserts an element before the entry or end at an offset and returns the new total size. The buffer has room for
-    /// <see cref="EncodedSize(ReadOnlySpan{byte})"/> more bytes.
-    /// </summary>
+    /// <summary>Inserts an element into a listpack at the offset of an entry or of the terminator, and returns the listpack's new size. The buffer must have room for <see cref="EncodedSize(ReadOnlySpan{byte})"/> more bytes.</summary>
     public static int Insert(Span<byte> buffer, int at, ReadOnlySpan<byte> element) => Insert(buffer, at, Element.Canonical(element));
 
     /// <summary>Inserts an element into a listpack without converting text to an integer. The element must not point into the buffer.</summary>
@@ -193,7 +187,7 @@ internal static class Listpack
     /// <summary>Inserts an element at the front of a listpack.</summary>
     public static int Prepend(Span<byte> buffer, ReadOnlySpan<byte> element) => Insert(buffer, HeadSize, Element.Canonical(element));
 
-    /// <summary>Inserts whole entries that are already encoded, before the entry or end at an offset.</summary>
+    /// <summary>Inserts already encoded entries into a listpack, at the offset of an existing entry or of the terminator.</summary>
     public static int InsertEncoded(Span<byte> buffer, int at, ReadOnlySpan<byte> entries, int count)
     {
         var total = OpenGap(buffer, at, entries.Length, count);
@@ -201,7 +195,7 @@ internal static class Listpack
         return total;
     }
 
-    /// <summary>Replaces the entry at an offset and returns the new total size; the buffer has room for it.</summary>
+    /// <summary>Replaces the listpack entry at an offset, and returns the listpack's new size. The buffer must be large enough for that size.</summary>
     public static int Replace(Span<byte> buffer, int at, ReadOnlySpan<byte> element) => Replace(buffer, at, Element.Canonical(element));
 
     /// <summary>Replaces a listpack entry without converting text to an integer. The element must not point into the buffer.</summary>
@@ -221,7 +215,7 @@ internal static class Listpack
         return total;
     }
 
-    /// <summary>Removes up to <paramref name="count"/> entries from an offset on and returns the new total size.</summary>
+    /// <summary>Removes up to <paramref name="count"/> consecutive listpack entries, starting at an offset, and returns the listpack's new size.</summary>
     public static int Delete(Span<byte> buffer, int at, int count)
     {
         var total = TotalBytes(buffer);
@@ -297,7 +291,7 @@ internal static class Listpack
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int AtOrNone(ReadOnlySpan<byte> pack, int at) => EntryAt(pack, at) == ListpackEntry.End ? -1 : at;
 
-    /// <summary>Opens a gap at an offset, and adds the entries that the caller will write there to the count.</summary>
+    /// <summary>Opens a gap in a listpack at an offset, and increases the header's entry count by the number of entries that the caller will write there.</summary>
     private static int OpenGap(Span<byte> buffer, int at, int size, int count)
     {
         var total = TotalBytes(buffer);

@@ -15,8 +15,7 @@ public unsafe ref struct SetBuilder
     private readonly Database _database;
     private readonly DatabaseContents _contents;
 
-    // The set being built has no key in the database's hash table, so this bucket stands in for that table. Editors store the set's new address in it when they
-    // move the set's memory block.
+    // A stand-in hash table bucket that points to the set being built, which is not yet in the database. Code that reallocates the set stores the new address here, as it would in a real bucket.
     private readonly Bucket* _bucket;
     private readonly byte _bucketClass;
     private bool _isStored;
@@ -50,13 +49,13 @@ public unsafe ref struct SetBuilder
         _database.RemoveToReplace(key);
         var block = Slot.Entry;
 
-        // Copying the bytes of a large set's header transfers ownership of the memory blocks that the header points to.
+        // For a large set, only the header is copied into the new entry, which thereby takes ownership of the memory that holds the members.
         _database.Create(key, DataType.Set, block.Layout, block.Value);
         block.FreeBlocks(_contents.Heap);
         _isStored = true;
     }
 
-    /// <summary>Frees the set unless it was stored; a large one incrementally.</summary>
+    /// <summary>Frees the set being built, unless it was stored under a key. A large set is freed incrementally.</summary>
     public void Dispose()
     {
         if (!_isStored)

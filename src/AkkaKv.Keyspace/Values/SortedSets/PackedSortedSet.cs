@@ -2,9 +2,7 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>
-/// A small sorted set: one listpack of member, score, member, score in order, as Redis has it. Elements are named by the offset of their member.
-/// </summary>
+/// <summary>A small sorted set, stored as in Redis: one listpack of alternating members and scores, in sorted order. An element is identified by its member's offset in the listpack.</summary>
 internal static class PackedSortedSet
 {
     /// <summary>The number of members in a compact sorted set.</summary>
@@ -13,7 +11,7 @@ internal static class PackedSortedSet
     /// <summary>Finds a member's offset in a compact sorted set's listpack; -1 if the member is missing.</summary>
     public static int Find(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> member) => Listpack.Find(pack, member, Listpack.First(pack), skip: 1);
 
-    /// <summary>The offset of the element at an existing rank.</summary>
+    /// <summary>The listpack offset of the sorted set member with the given rank, which must exist.</summary>
     public static int At(ReadOnlySpan<byte> pack, int rank) => Listpack.Seek(pack, rank * 2);
 
     /// <summary>The listpack offset of the next sorted set member; -1 if there is none.</summary>
@@ -30,7 +28,7 @@ internal static class PackedSortedSet
 
     public static double ScoreAt(ReadOnlySpan<byte> pack, int at) => ScoreText.Read(Listpack.Get(pack, Listpack.Behind(pack, at)));
 
-    /// <summary>The rank of the element at an offset.</summary>
+    /// <summary>The rank of the sorted set member at a listpack offset.</summary>
     public static int RankOf(ReadOnlySpan<byte> pack, int at)
     {
         var rank = 0;
@@ -51,10 +49,10 @@ internal static class PackedSortedSet
         new ListpackValueEditor(location).InsertPair(InsertionOffset(location.Bytes, member, score), memberElement, scoreElement);
     }
 
-    /// <summary>Removes a number of elements, starting at an offset.</summary>
+    /// <summary>Removes consecutive members and their scores from a compact sorted set, starting at a listpack offset.</summary>
     public static void Remove(ValueLocation location, int at, int count) => new ListpackValueEditor(location).Delete(at, count * 2);
 
-    /// <summary>The offset at which to insert an element.</summary>
+    /// <summary>The listpack offset at which a new member must be inserted to keep the sorted set in order.</summary>
     private static int InsertionOffset(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> member, double score)
     {
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];

@@ -31,7 +31,7 @@ public readonly record struct StreamId(ulong Ms, ulong Sequence) : IComparable<S
     /// <summary>Gets the next larger stream id. False if this id is the largest.</summary>
     public bool TryNext(out StreamId next)
     {
-        // The out parameter may alias this id.
+        // Compare before assigning the result, because the caller may pass this same stream id as the out parameter.
         var exists = this != Max;
         next = Sequence < ulong.MaxValue ? new StreamId(Ms, Sequence + 1) : new StreamId(Ms + 1, 0);
         return exists;

@@ -13,14 +13,14 @@ public readonly unsafe struct StreamProducer
     /// <summary>The producer's name.</summary>
     public ReadOnlySpan<byte> Name => _element.Key;
 
-    /// <summary>The number of idempotent ids recorded for the producer.</summary>
+    /// <summary>The number of XADD deduplication ids that the stream remembers for the producer.</summary>
     public long IdCount => ProducerState.Of(_element)->Ids.Count;
 
-    /// <summary>The producer's oldest idempotent id.</summary>
+    /// <summary>The oldest deduplication id that the stream remembers for this producer of idempotent XADD.</summary>
     public IdempotentId Oldest => new(new EntryBlock(ProducerState.Of(_element)->Oldest));
 }
 
-/// <summary>An idempotent id of a producer, viewed without copying; valid until the stream changes. <c>default</c> stands for none.</summary>
+/// <summary>A deduplication id that a producer sent with an idempotent XADD. It points into the stream's memory, so it is valid only until the stream changes. <c>default</c> means no id.</summary>
 public readonly unsafe struct IdempotentId
 {
     private readonly EntryBlock _element;
@@ -30,15 +30,15 @@ public readonly unsafe struct IdempotentId
         _element = element;
     }
 
-    /// <summary>Whether the idempotent id that was looked up exists.</summary>
+    /// <summary>Whether the lookup of an XADD deduplication id found one.</summary>
     public bool Exists => !_element.IsNull;
 
-    /// <summary>The idempotent id's text, as the producer sent it.</summary>
+    /// <summary>The deduplication id of an idempotent XADD, as the producer sent it.</summary>
     public ReadOnlySpan<byte> Name => _element.Key;
 
-    /// <summary>The id of the stream entry that was added with this idempotent id. The entry may have been deleted since.</summary>
+    /// <summary>The id of the stream entry that XADD added with this deduplication id. The entry may have been deleted since.</summary>
     public StreamId EntryId => IdempotentIdState.Of(_element.Address)->EntryId;
 
-    /// <summary>The producer's next newer id.</summary>
+    /// <summary>The deduplication id that the same XADD producer sent after this one.</summary>
     public IdempotentId Next => new(new EntryBlock(IdempotentIdState.Of(_element.Address)->Next));
 }

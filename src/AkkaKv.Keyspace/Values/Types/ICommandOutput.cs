@@ -3,30 +3,25 @@ namespace AkkaKv.Keyspace.Values.Types;
 /// <summary>The output for the commands that recreate a value on another server.</summary>
 internal interface ICommandOutput
 {
-    /// <summary>The writer for commands that are sent unchanged, without batching.</summary>
+    /// <summary>The writer for commands that are sent immediately and as written, rather than merged into a batch of collection elements.</summary>
     ICommandWriter Commands { get; }
 
-    /// <summary>
-    /// The writer for follow-up commands about the collection element that is added next. Elements are sent in batches, and these commands are held back until
-    /// that element's batch has been sent.
-    /// </summary>
+    /// <summary>The writer for commands that must follow the creation of the next collection element. Elements are sent in batches, so these commands are delayed until that element's batch has been sent.</summary>
     ICommandWriter AfterBatch { get; }
 
     /// <summary>Writes a whole key as one RESTORE of what <see cref="TypeOperations.Save"/> writes.</summary>
     void Restore(Entry entry);
 
-    /// <summary>
-    /// Sets the command, such as SADD, that adds the current large value's elements in batches. Its arguments are the key and then a batch of elements.
-    /// </summary>
+    /// <summary>Starts writing a large collection as repeated calls of one command, such as SADD. Each call has the key and a batch of elements as arguments.</summary>
     void BeginBatches(ReadOnlySpan<byte> command);
 
-    /// <summary>Adds an element of one argument to the batch.</summary>
+    /// <summary>Adds a collection element that takes one argument, such as a set member, to the batched command being written.</summary>
     void AddToBatch(ReadOnlySpan<byte> element);
 
-    /// <summary>Adds an element of two arguments to the batch.</summary>
+    /// <summary>Adds a collection element that takes two arguments, such as a hash field and its value, to the batched command being written.</summary>
     void AddToBatch(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second);
 
-    /// <summary>Tells when a stream's consumer was last seen, which no Redis command can set.</summary>
+    /// <summary>Outputs the time at which a stream's consumer was last seen. It needs its own method because no Redis command can set that time.</summary>
     void ConsumerSeen(ReadOnlySpan<byte> key, ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, long seenAtMs);
 }
 

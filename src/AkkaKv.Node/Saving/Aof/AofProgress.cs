@@ -20,7 +20,7 @@ internal sealed class AofProgress(IMailbox keyspace, Action look) : IKeyspaceWor
         }
     }
 
-    /// <summary>Clears the flag that marks a progress notice as pending, when a new writer starts.</summary>
+    /// <summary>Called when a new append-only file writer starts: forgets any pending progress notification, so that the next one is posted.</summary>
     public void Reset() => Volatile.Write(ref _isPosted, 0);
 
     /// <inheritdoc/>

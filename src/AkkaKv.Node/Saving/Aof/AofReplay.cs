@@ -31,14 +31,14 @@ internal sealed class AofReplay : IDisposable
     /// <param name="log">Receives warnings about data that are left out.</param>
     public AofReplay(IClock clock, Store store, ServerSettings settings, ILog? log = null)
     {
-        // Turn the limits off for the replay: they were enforced when the commands were first executed.
+        // Disable <c>maxmemory</c> while the append-only file is replayed: the limit was enforced when the commands were first executed.
         settings.MaxMemory = 0;
         (_clock, _host) = (clock, new ReplayHost(clock, log));
         _engine = new CommandEngine(store, settings, _host, _host, _host, randomSeed: 1);
         _engine.Indexes.KeepsOnlyDefinitions = true;
     }
 
-    /// <summary>Whether a wrong checksum is an error.</summary>
+    /// <summary>Whether a checksum mismatch in the append-only file makes the replay fail.</summary>
     public bool VerifiesChecksums { get; init; } = true;
 
     /// <summary>The replication position of the loaded data; null if none is recorded after the last command.</summary>
@@ -63,7 +63,7 @@ internal sealed class AofReplay : IDisposable
     /// <param name="file">The append-only file to replay.</param>
     /// <param name="from">The file position of the first command.</param>
     /// <param name="size">The size of the append-only file in bytes.</param>
-    /// <param name="beginsWithBlock">Whether the file is known to begin with a checksum line, even if that line is lost.</param>
+    /// <param name="beginsWithBlock">Whether the append-only file must begin with a checksum line, according to its manifest. This holds even if a crash has destroyed that line.</param>
     /// <param name="progressed">Called with the number of bytes of each part of the file that has been replayed.</param>
     /// <param name="cancellation">Cancels the replay of the append-only file.</param>
     /// <returns>
@@ -104,7 +104,7 @@ internal sealed class AofReplay : IDisposable
             _buffer.AsSpan(done, length - done).CopyTo(_buffer);
             (bufferAt, length) = (bufferAt + done, length - done);
 
-            // Allocate for a declared length only if the file really has that many bytes left.
+            // Grow the buffer for a length declared in the append-only file only if the file really has that many bytes left.
             if (needed > size - bufferAt)
             {
                 return EndAtIncomplete(session, file, bufferAt, size, wholeUntil);
@@ -171,9 +171,7 @@ internal sealed class AofReplay : IDisposable
         return position;
     }
 
-    /// <summary>
-    /// If an annotation is a checksum line, verifies its block before any command in it is executed. Returns true if the write of the block was interrupted.
-    /// </summary>
+    /// <summary>If an annotation in the append-only file is a checksum line, verifies the commands that it covers before any of them is executed. Returns true if those commands were only partly written.</summary>
     private bool BeginsTornBlock(AofFileReader reader, ReadOnlySpan<byte> bytes, int lineLength, long offset)
     {
         if (!AofChecksum.Begins(bytes))
@@ -201,7 +199,7 @@ internal sealed class AofReplay : IDisposable
         return false;
     }
 
-    /// <summary>Scans the next item. Returns null if the write of the block that begins here was interrupted.</summary>
+    /// <summary>Scans the next command or annotation in the append-only file. Returns null if it is malformed because a write that began at this offset was interrupted.</summary>
     private static AofItemKind? ScanAt(AofFileReader reader, ReadOnlySpan<byte> bytes, long offset, out long length)
     {
         try
@@ -254,7 +252,7 @@ internal sealed class AofReplay : IDisposable
                 FailedCount++;
             }
 
-            // Neither SELECT nor a transaction that is still open has changed the data.
+            // Once a command changes the data, the last replication position recorded in the file is out of date. SELECT and commands queued in an open transaction change nothing.
             _hasRest = _hasRest || (session.Transaction is null && !Ascii.EqualsIgnoreCase(request[0], "SELECT"u8));
             offset += request.Raw.Length;
         }
@@ -266,7 +264,7 @@ internal sealed class AofReplay : IDisposable
     {
         if (at < size)
         {
-            // The buffer begins with the incomplete command or annotation.
+            // Read the incomplete command or annotation at the end of the append-only file, to tell an interrupted write from a corrupted length.
             var rest = new byte[(int)Math.Min(size - at, 64 * ChunkSize)];
             var length = file.Read(rest, at);
             if (!AofCommandScanner.LooksTorn(rest.AsSpan(0, length)))

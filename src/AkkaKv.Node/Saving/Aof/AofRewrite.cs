@@ -49,7 +49,7 @@ internal sealed class AofRewrite(
     }
 
     /// <summary>Begins an AOF rewrite between two commands. If that is not possible now, schedules the rewrite and returns false.</summary>
-    /// <param name="kind">Selects where the commands executed during the AOF rewrite are written.</param>
+    /// <param name="kind">Which incremental file, if any, receives the commands that are executed during the AOF rewrite.</param>
     /// <param name="stream">
     /// The stream to the append-only file, which continues in a new increment; used only with <see cref="AofRewriteKind.Continued"/>.
     /// </param>

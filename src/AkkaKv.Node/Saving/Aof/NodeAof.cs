@@ -39,13 +39,13 @@ internal sealed class NodeAof
     /// <summary>The directory with the append-only file's manifest, base and increments.</summary>
     public AofDirectory Directory => _directory;
 
-    /// <summary>Whether <c>appendonly</c> is on, even if the base is not complete yet.</summary>
+    /// <summary>Whether <c>appendonly</c> is on, even if the append-only file's first base snapshot is still being written.</summary>
     public bool IsEnabled => _state != AofState.Off;
 
     /// <summary>Whether the first base snapshot is being written. The append-only file cannot be loaded without it.</summary>
     public bool IsWritingBase => _state == AofState.AwaitsBase && _rewrite.IsRunning;
 
-    /// <summary>The error for writing clients while the file cannot be written; otherwise null.</summary>
+    /// <summary>The error returned to write commands while the append-only file cannot be written; otherwise null.</summary>
     public string? WriteError => Commits.AreWritesRefused ? $"MISCONF Errors writing to the AOF file: {_errorOfTurn}" : null;
 
     /// <summary>The open stream to the append-only file, or null.</summary>
@@ -60,10 +60,7 @@ internal sealed class NodeAof
     /// <summary>The replication offset up to which the file is fsynced.</summary>
     public long FsyncedReplicationOffset => _feed.FsyncedReplicationOffset;
 
-    /// <summary>
-    /// The replication offset that the file has reached, and its durability level according to <c>appendfsync</c>. The offset is null if there is no file to
-    /// rely on.
-    /// </summary>
+    /// <summary>The replication offset up to which writes are in the append-only file, and how durable they are under the <c>appendfsync</c> setting. The offset is null if there is no usable file.</summary>
     public (long? Offset, DurabilityLevel By) Kept => !IsComplete || _context.Host.GetAofPosition() is null ? (null, DurabilityLevel.Memory) : _feed.Kept;
 
     /// <summary>Continues appending to the last incremental append-only file after the data were loaded.</summary>
@@ -143,10 +140,7 @@ internal sealed class NodeAof
         }
     }
 
-    /// <summary>
-    /// Decides before each keyspace message whether writes are refused. This stays fixed while the message is handled, so that the reply to a write is never
-    /// mistaken for one that need not wait when a disk error appears or clears meanwhile.
-    /// </summary>
+    /// <summary>Decides whether an append-only file error makes the node refuse writes, once before each message to the keyspace actor. If a disk error could change the decision in the middle of a message, the reply to a write might be sent without waiting for the file.</summary>
     public void BeginTurn()
     {
         _errorOfTurn = _state == AofState.On ? Stream?.Writer.Error : null;
@@ -156,16 +150,16 @@ internal sealed class NodeAof
     /// <summary>After each keyspace message, hands its commands to the append-only file's writer.</summary>
     public void EndTurn(long replicationOffset) => _feed.EndTurn(replicationOffset, IsComplete);
 
-    /// <summary>Has the writer report its progress, because a client waits for an fsync.</summary>
+    /// <summary>Asks the append-only file's writer to report its progress, because a client is waiting for an fsync.</summary>
     public void AwaitFsync() => Stream?.Writer.Await();
 
     /// <inheritdoc cref="AofCommitCoordinator.Flush"/>
     public string? Flush() => _feed.Flush();
 
-    /// <summary>Flushes the file at shutdown. Returns why stopping now would lose data, or null.</summary>
+    /// <summary>Flushes the append-only file at shutdown. Returns the reason why stopping now would lose data, or null if it is safe.</summary>
     public string? FlushAtEnd()
     {
-        // A missing AOF base is an error that may abort the shutdown, so the rewrite of the base must not be cancelled.
+        // Do not cancel the rewrite that is writing the first AOF base file: the error returned here may abort the shutdown, and the node then still needs that file.
         if (_state == AofState.AwaitsBase)
         {
             return "the append-only file is not written yet";
@@ -230,7 +224,7 @@ internal sealed class NodeAof
             return null;
         }
 
-        // Cancel a running AOF rewrite that has no incremental file; it would otherwise replace the base file that is begun here.
+        // Cancel any AOF rewrite that began while <c>appendonly</c> was off. When it finished, it would replace the new base file that is started here.
         _rewrite.Cancel();
         _state = AofState.AwaitsBase;
         if (IsSaving || _context.Engine.Propagation.IsInGroup)
@@ -270,7 +264,7 @@ internal sealed class NodeAof
         return null;
     }
 
-    /// <summary>Begins a rewrite, or schedules it until a snapshot can be taken. Returns false on a disk error.</summary>
+    /// <summary>Begins an AOF rewrite, or schedules it for when a snapshot can be taken. Returns false on a disk error.</summary>
     private bool BeginRewrite()
     {
         var kind = _state switch
@@ -294,7 +288,7 @@ internal sealed class NodeAof
             return false;
         }
 
-        // The old incremental append-only file must also end with a replication position.
+        // Record the replication position at the end of the current incremental append-only file, before the rewrite switches to a new one.
         if (kind == AofRewriteKind.Continued)
         {
             _feed.AppendPosition();
@@ -312,7 +306,7 @@ internal sealed class NodeAof
             Open(fresh);
         }
 
-        // The new incremental append-only file begins with no database selected.
+        // Make the next propagated command start with SELECT, because the new incremental append-only file has no database selected yet.
         _context.Engine.Propagation.ForgetSelectedDatabase();
         return true;
     }
@@ -342,7 +336,7 @@ internal sealed class NodeAof
 
         if (!succeeded && kind == AofRewriteKind.Fresh)
         {
-            // An incremental append-only file is useless without its base file. The next attempt begins a new incremental file.
+            // The new base file could not be written, and its incremental append-only file is useless without it, so discard that file. The next attempt starts a new one.
             _feed.Close();
             _directory.DropFresh();
             _schedule.IsScheduled = _state == AofState.AwaitsBase;

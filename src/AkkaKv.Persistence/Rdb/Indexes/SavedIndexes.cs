@@ -32,10 +32,7 @@ public sealed class SavedIndexes
     internal void ReadAux(ReadOnlySpan<byte> value) =>
         Requests.AddRange(IndexPayload.Read(value) ?? throw new RdbRefusedException("definitions of search indexes that are damaged"));
 
-    /// <summary>
-    /// Returns whether the data that follow belong to a search module. <paramref name="fields"/> collects them for <see cref="ReadModule"/>, and is null if
-    /// they are skipped.
-    /// </summary>
+    /// <summary>Returns whether the module data that follow in the RDB belong to a search module. <paramref name="fields"/> is the collector to fill and pass to <see cref="ReadModule"/>, or null if the data are to be skipped.</summary>
     internal bool TryBeginModule(string type, int version, out ModuleFields? fields)
     {
         fields = type is IndexesType or DictionariesType ? new ModuleFields(version) : null;
@@ -88,7 +85,7 @@ public sealed class SavedIndexes
             }
             catch (InvalidDataException)
             {
-                // The following indexes are lost too, because nothing marks where the next one begins.
+                // All search indexes after an unreadable one are lost too, because the RDB does not mark where the next definition begins.
                 _losses.Add($"The search index {index.QuotedName} and {count - 1} after it are left out, because Redis's encoding {fields.Version} cannot be "
                     + $"read. Create them again with FT.CREATE");
                 return;

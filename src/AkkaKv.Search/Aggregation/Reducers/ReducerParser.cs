@@ -53,7 +53,7 @@ internal sealed class ReducerParser(string function, string[] arguments, Func<st
             throw new SearchException("Percentage must be between 0.0 and 1.0");
         }
 
-        // QUANTILE's third argument is the resolution of Redis's estimate. Our exact result satisfies any resolution.
+        // QUANTILE's third argument sets the accuracy of Redis's estimate. Validate it but ignore it, because AkkaKv computes the exact quantile.
         if (_position < arguments.Length && !(ReadNumber() >= 1))
         {
             throw new SearchException("Invalid resolution");

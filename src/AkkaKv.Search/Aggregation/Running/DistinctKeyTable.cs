@@ -12,7 +12,7 @@ internal sealed class DistinctKeyTable(AggregationBudget budget)
     private const int None = -1;
     private const int BlockBytesMax = 64 * 1024;
 
-    // Element n of this list holds both the key numbered n and the head of hash bucket n's chain.
+    // The hash table's keys and buckets, in one list: element n holds both the nth key added and the head of bucket n's collision chain.
     private readonly ChunkList<DistinctKeySlot> _slots = new(budget);
     private byte[] _block = [];
     private int _blockUsed;
@@ -22,10 +22,10 @@ internal sealed class DistinctKeyTable(AggregationBudget budget)
     /// <summary>The key with the given number, as a text value.</summary>
     public Value this[int number] => Value.OfText(_slots[number].Block, _slots[number].Start, _slots[number].Length);
 
-    /// <summary>Returns a key's number. A new key is added and gets the next free number.</summary>
+    /// <summary>Returns the sequential number that the table has assigned to a key, adding the key with the next number if it is new.</summary>
     public int NumberOf(ReadOnlySpan<byte> key)
     {
-        // The seed differs between processes, so that no client can choose keys that collide. No result depends on it.
+        // <c>HashCode</c> has a random seed per process, so no client can choose keys that collide. Query results do not depend on the hash values.
         var hasher = default(HashCode);
         hasher.AddBytes(key);
         uint hash = (uint)hasher.ToHashCode();

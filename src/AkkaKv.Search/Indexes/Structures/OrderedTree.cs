@@ -6,10 +6,7 @@ namespace AkkaKv.Search.Indexes.Structures;
 /// A set in native memory: a B+tree that counts its entries, so the size of any range is known in logarithmic time. It has no cursors. A reader copies
 /// some entries and later asks for those after the last one, so writes in between do no harm.
 /// </summary>
-/// <remarks>
-/// Callers define the order by passing a probe, which compares the sought key with an entry. A branch holds a copy of its first entry and never of a removed
-/// one, so an entry may be a pointer to its key. If memory runs out, the set is unchanged. Removal allocates nothing.
-/// </remarks>
+/// <remarks>Callers define the tree's order by passing a comparer that compares the sought key with an entry. An inner node holds a copy of each child's first entry, but never of a removed entry, so an entry may safely be a pointer to its key. If memory runs out, the tree is unchanged. Removal allocates nothing.</remarks>
 internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
     where TEntry : unmanaged
 {
@@ -17,7 +14,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
 
     public long Count { get; private set; }
 
-    /// <summary>Adds an entry to the tree, unless the probe finds an equal entry.</summary>
+    /// <summary>Adds an entry to the B+tree, unless the tree already has an entry that compares equal.</summary>
     public void Add<TProbe>(TEntry entry, scoped TProbe probe)
         where TProbe : IComparable<TEntry>, allows ref struct
     {
@@ -35,7 +32,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         Count += AddTo(_root, entry, probe) ? 1 : 0;
     }
 
-    /// <summary>Removes the entry that equals the probe, if there is one.</summary>
+    /// <summary>Removes the B+tree entry that equals the search key, if there is one.</summary>
     public void Remove<TProbe>(scoped TProbe probe)
         where TProbe : IComparable<TEntry>, allows ref struct
     {
@@ -78,9 +75,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         return rank + EntryIndex(node, probe);
     }
 
-    /// <summary>
-    /// Copies the first entries that are not less than the probe, and returns their count. The buffer is filled unless the tree has no more entries.
-    /// </summary>
+    /// <summary>Copies the B+tree's entries into a buffer, starting at the first that is not less than the search key, until the buffer is full or the tree ends. Returns the number copied.</summary>
     public int Read<TProbe>(scoped TProbe probe, Span<TEntry> buffer)
         where TProbe : IComparable<TEntry>, allows ref struct => _root == null ? 0 : ReadFrom(_root, probe, buffer);
 
@@ -105,7 +100,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         return low;
     }
 
-    /// <summary>Finds the last child of an inner node whose first entry is not greater than the search key, or else the first child.</summary>
+    /// <summary>In an inner node of the B+tree, finds the child to descend into: the last child whose first entry is at most the search key, or the first child if there is none.</summary>
     private static int BranchIndex<TProbe>(TreeNode* node, scoped TProbe probe)
         where TProbe : IComparable<TEntry>, allows ref struct
     {
@@ -140,9 +135,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         return count;
     }
 
-    /// <summary>
-    /// Inserts an entry below a node that is not full. Full children are split on the way down, so the tree is consistent at every allocation.
-    /// </summary>
+    /// <summary>Inserts an entry into the subtree of a B+tree node that is not full. Full children are split on the way down, so the tree stays consistent if an allocation fails.</summary>
     private bool AddTo<TProbe>(TreeNode* node, TEntry entry, scoped TProbe probe)
         where TProbe : IComparable<TEntry>, allows ref struct
     {
@@ -162,7 +155,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         TreeNode* child = Branches(node)[index].Node;
         if (child->IsFull)
         {
-            // Ids and timestamps mostly ascend. Splitting in the middle would leave their nodes half empty for good.
+            // When inserting near the end of a full B+tree node, split it at 7/8. Ids and timestamps mostly ascend, so splitting in the middle would leave nodes permanently half empty.
             int late = child->Count * 7 / 8;
             Split(node, index, probe.CompareTo(FirstOf(child, late)) > 0 ? late : child->Count / 2);
             index = BranchIndex(node, probe);

@@ -28,7 +28,7 @@ internal abstract class ParentCondition(MatchContext context, double weight, Con
 
     protected Condition[] Children => children;
 
-    /// <summary>The children that have matched in the last test, in the query's order.</summary>
+    /// <summary>The child conditions that matched the most recently tested document, in the query's order.</summary>
     protected List<Condition> Matched { get; } = [.. children];
 
     protected Proximity Proximity => field ??= new Proximity(Context);

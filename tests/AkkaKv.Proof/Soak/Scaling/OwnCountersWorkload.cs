@@ -33,7 +33,7 @@ internal sealed class OwnCountersWorkload(string name) : IWorkload
                 _isOpen = true;
             }
         }
-        // The increment may or may not have been applied. INCRBY 0 reads the value, and only a master answers it.
+        // The previous INCR failed and may or may not have been applied. Read the counter with INCRBY 0 rather than GET, so that only a master can answer.
         else if (await client.AskAsync("INCRBY", key, "0") is { IsError: false } found)
         {
             Next(client, found.Integer, found.Integer == _values[_at] || found.Integer == _values[_at] + 1);

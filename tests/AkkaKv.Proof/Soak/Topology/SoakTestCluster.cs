@@ -78,7 +78,7 @@ internal sealed class SoakTestCluster : IDisposable
     /// <summary>The fault state of the links between the processes.</summary>
     public NetworkLinkFaults Links { get; }
 
-    /// <summary>Offset from a process's own port to the port that clients connect to.</summary>
+    /// <summary>The number to add to a process's own port to get the port that clients connect to, which is a proxy's if network faults are simulated.</summary>
     public int ClientOffset { get; }
 
     public IEnumerable<NodeProcess> DataNodes => Nodes.Where(node => node.IsData);
@@ -90,7 +90,7 @@ internal sealed class SoakTestCluster : IDisposable
     /// <summary>Finds the process that announces this port to clients; null if there is none.</summary>
     public NodeProcess? ByClientPort(int port) => Nodes.FirstOrDefault(node => node.Port + ClientOffset == port);
 
-    /// <summary>Starts a process and lets its port be reached.</summary>
+    /// <summary>Starts a process, and opens the network proxies in front of its ports.</summary>
     public void Start(NodeProcess node)
     {
         foreach (LinkProxy proxy in _proxies.Where(proxy => proxy.Target == node.Name))
@@ -135,7 +135,7 @@ internal sealed class SoakTestCluster : IDisposable
         }
     }
 
-    /// <summary>The settings with which a process announces its proxies, and reaches its peers through theirs.</summary>
+    /// <summary>Returns the settings that make a process announce its proxies' ports instead of its own, and connect to its peers through their proxies.</summary>
     private static string Announcements(PlannedProcess process, LocalPlan plan, PlannedProcess master, bool isAsynchronous)
     {
         string sentinels = string.Join(

@@ -56,7 +56,7 @@ internal sealed class ResourceWatch(SoakTestCluster topology, RunClock clock)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The process has just exited.
+            // Skip this sample: the process has just exited, so its files in /proc are gone.
         }
     }
 }

@@ -2,7 +2,7 @@ using static AkkaKv.Simulation.Workloads.Request;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>The commands of sequential clients. Most of them leave a different state when they run twice.</summary>
+/// <summary>Generates the write commands of the simulated clients that send one request at a time. Most of the commands are not idempotent, so a duplicate execution shows in the data.</summary>
 internal static class CoreWritePatterns
 {
     private const string FillStream = """
@@ -107,7 +107,7 @@ internal static class CoreWritePatterns
 
     public static KeyGroupWritePattern CacheEntry(int bytes) => new(["string"], draw => Write("SET", draw.Key, draw.Text(bytes), "PXAT", draw.Deadline));
 
-    /// <summary>Collections that begin too large for a compact encoding.</summary>
+    /// <summary>Write patterns for collections that are created too large for a compact encoding such as a listpack.</summary>
     public static KeyGroupWritePattern[] LargeCollections { get; } =
     [
         Filled(Hash, draw => Write(["HSET", draw.Key, .. Elements(draw).SelectMany(element => new[] { element, "value" })])),

@@ -3,9 +3,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>
-/// Subscribes at a router to the keyspace events of keys that one command writes. It may miss events, but must see none that no client caused.
-/// </summary>
+/// <summary>Subscribes through a router to the keyspace events of keys that are written only once. Events may be missed, but an event that no client caused fails the simulation.</summary>
 internal sealed class EventSubscriber(WorkloadContext context, SimulationRandom random)
 {
     private readonly string _channelPrefix = $"__keyspace@{context.Options.Database}__:";
@@ -54,7 +52,7 @@ internal sealed class EventSubscriber(WorkloadContext context, SimulationRandom 
 
         var hasExpiry = write.Contains("PXAT");
 
-        // A replica that is being promoted reports its master's eviction as a deletion.
+        // Accept a "del" event wherever eviction is possible: a replica that is being promoted reports a key evicted by its old master as deleted.
         var isCaused = name.Equals(write[0], StringComparison.OrdinalIgnoreCase) || (name == "expire" && hasExpiry)
             || (name is "evicted" or "del" && context.Target.MayEvict(hasExpiry));
         if (!isCaused)

@@ -134,7 +134,7 @@ internal sealed unsafe class ModelledTree : IDisposable
         }
     }
 
-    /// <summary>Frees the tree's memory, one slice at a time.</summary>
+    /// <summary>Frees the tree's memory incrementally, and checks that none is leaked.</summary>
     public void Dispose()
     {
         var slices = 0;

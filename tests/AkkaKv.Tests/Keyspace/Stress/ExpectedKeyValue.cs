@@ -19,7 +19,7 @@ internal sealed class ExpectedKeyValue(DataType type)
     /// <summary>The expected elements of a list value.</summary>
     public List<string> Items { get; } = [];
 
-    /// <summary>Hash fields with their values, set members with an empty text, or sorted set members with their scores.</summary>
+    /// <summary>The expected contents of a hash (field to value), a set (member to empty string) or a sorted set (member to score).</summary>
     public Dictionary<string, string> Elements { get; } = [];
 
     /// <summary>The entries of a stream, each with the one field and value it has.</summary>

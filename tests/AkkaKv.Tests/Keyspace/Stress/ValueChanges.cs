@@ -12,7 +12,7 @@ internal sealed class ValueChanges(Random random)
 {
     private const int LongBurst = 2500;
 
-    /// <summary>Makes a few changes to the value at a key, or many; creates it if it is missing.</summary>
+    /// <summary>Applies a few random changes, or occasionally many, to a key's value. Creates the key if it is missing.</summary>
     public ExpectedKeyValue Change(Database database, byte[] key, ExpectedKeyValue? plain, DataType type)
     {
         plain ??= new ExpectedKeyValue(type);

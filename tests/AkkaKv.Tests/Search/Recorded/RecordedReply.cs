@@ -20,7 +20,7 @@ internal sealed record RecordedReply(RespKind Kind, string Text, RecordedReply[]
         RespKind.Array => new(RespKind.Array, "", [.. value.Items.Select(Of)]),
         RespKind.Integer => new(RespKind.Integer, value.Text, []),
 
-        // The recording does not tell simple strings from bulk strings.
+        // Treat simple strings as bulk strings, because the replies recorded from Redis Stack do not distinguish them.
         _ => new(value.Kind == RespKind.SimpleString ? RespKind.Bulk : value.Kind, Encoding.Latin1.GetString(value.Bytes), []),
     };
 

@@ -9,7 +9,7 @@ public sealed class SearchStepTests
 {
     private const string Schema = "SCHEMA n NUMERIC state TAG v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2";
 
-    // A document of this size ends the step in which it is loaded.
+    // A field value so large that loading its document uses up one step of an incremental query.
     private static readonly string Large = new('x', 100_000);
 
     [Theory]
@@ -142,7 +142,7 @@ public sealed class SearchStepTests
         }
     }
 
-    /// <summary>The first step that allocates as much as a large document is the one that loads the first row.</summary>
+    /// <summary>Runs a query incrementally, and applies a change right after it has loaded its first result row. That moment is detected by the memory allocated for the large document.</summary>
     private static RespValue AnswerWithChangeAfterFirstRow(StepwiseQueryFixture index, IQueryRequest request, Action change)
     {
         index.Answer(request);

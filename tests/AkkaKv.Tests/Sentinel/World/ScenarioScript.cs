@@ -137,7 +137,7 @@ internal sealed class ScenarioScript
         }
     }
 
-    /// <summary>A user sent FAILOVER to the master itself; both nodes tell the sentinels what they are now, as data nodes of a cluster do.</summary>
+    /// <summary>Simulates a FAILOVER command sent directly to the master: master and replica swap roles, and both report their new roles to the sentinels, as a cluster's data nodes do.</summary>
     private void HandOver(FakeInstance master, FakeInstance replica)
     {
         (replica.MasterPort, master.MasterPort) = (0, replica.Port);

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
 
-/// <summary>Why a filter was refused.</summary>
+/// <summary>Why the FILTER expression of a VSIM command could not be compiled.</summary>
 internal enum FilterCompileError
 {
     None,
@@ -12,15 +12,15 @@ internal enum FilterCompileError
     TooDeep,
 }
 
-/// <summary>A FILTER of VSIM, compiled to postfix order. One instance is used again and again, so that compiling allocates nothing.</summary>
+/// <summary>The FILTER expression of a VSIM command, compiled to postfix order. Instances are reused, so that compiling allocates nothing.</summary>
 internal sealed class FilterProgram
 {
     public const int LengthMax = 64 * 1024;
 
-    /// <summary>The maximum number of operands, operators and parentheses. A list counts as one.</summary>
+    /// <summary>The maximum number of operands, operators and parentheses in a filter expression. A list literal counts as one operand.</summary>
     public const int TokensMax = 1024;
 
-    /// <summary>How deep parentheses, negations and powers may be nested.</summary>
+    /// <summary>The maximum nesting depth of parentheses, negations and exponentiations in a filter expression.</summary>
     public const int DepthMax = 64;
 
     private const int PowerLevel = 6;
@@ -35,10 +35,10 @@ internal sealed class FilterProgram
 
     public ReadOnlySpan<byte> Text => CollectionsMarshal.AsSpan(_text);
 
-    /// <summary>The instructions. In a field instruction, the value's start is an index into <see cref="Fields"/>.</summary>
+    /// <summary>The compiled filter's instructions, in postfix order. An instruction that reads an attribute field stores an index into <see cref="Fields"/> as its value's start position.</summary>
     public ReadOnlySpan<FilterToken> Steps => CollectionsMarshal.AsSpan(_steps);
 
-    /// <summary>The items of all literal lists.</summary>
+    /// <summary>The items of all list literals in the filter expression.</summary>
     public ReadOnlySpan<FilterValue> Items => CollectionsMarshal.AsSpan(_items);
 
     /// <summary>The distinct names of the attribute fields that the filter reads.</summary>
@@ -104,7 +104,7 @@ internal sealed class FilterProgram
         (_next, _isTooDeep) = (0, false);
     }
 
-    /// <summary>Parses operands joined by operators of at least this level.</summary>
+    /// <summary>Parses a filter subexpression whose binary operators have at least the given precedence.</summary>
     private bool TryParse(int level, int depth)
     {
         if (!TryParseOperand(depth))

@@ -8,7 +8,7 @@ public sealed class JsonNamedLocations
     private const int KeptLength = 4096;
     private const int IsElement = -1;
 
-    // The steps of the stored JSON locations: for an object member the offset and length of its name, for an array element its index.
+    // The path segments of the stored JSON locations: for an object member the offset and length of its name, for an array element its index.
     private readonly List<(int Start, int Length)> _steps = [];
     private readonly List<int> _ends = [];
     private readonly List<byte> _names = [];
@@ -16,7 +16,7 @@ public sealed class JsonNamedLocations
     /// <summary>The number of stored JSON locations.</summary>
     public int Count => _ends.Count;
 
-    /// <summary>Adds a location of <paramref name="document"/>, and returns how many bytes that has taken.</summary>
+    /// <summary>Saves the path to a value in <paramref name="document"/>, and returns how many bytes of memory the saved path takes.</summary>
     public long Add(JsonValue document, ReadOnlySpan<int> location)
     {
         int namesBefore = _names.Count;
@@ -32,11 +32,11 @@ public sealed class JsonNamedLocations
         return (location.Length * 8L) + (_names.Count - namesBefore);
     }
 
-    /// <summary>Finds the stored location at <paramref name="index"/> in the current JSON document.</summary>
+    /// <summary>Resolves the saved path number <paramref name="index"/> in the JSON document as it is now. Returns false if the path no longer exists.</summary>
     /// <param name="index">The index of the stored location to find.</param>
     /// <param name="document">The root value of the JSON document.</param>
     /// <param name="location">Receives the child positions from the root to the value; must have room for <see cref="JsonLimits.DepthMax"/>.</param>
-    /// <param name="depth">The number of positions written.</param>
+    /// <param name="depth">Receives the depth of the JSON value, which is the number of child positions in its location.</param>
     public bool TryFind(int index, JsonValue document, Span<int> location, out int depth)
     {
         depth = 0;
@@ -60,7 +60,7 @@ public sealed class JsonNamedLocations
         return true;
     }
 
-    /// <summary>Removes all locations and releases oversized buffers.</summary>
+    /// <summary>Removes all saved JSON paths, and releases oversized buffers.</summary>
     public void Clear()
     {
         _steps.Clear();

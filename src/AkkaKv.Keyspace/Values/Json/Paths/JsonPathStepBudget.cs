@@ -6,17 +6,17 @@ public enum JsonPathFailure
     /// <summary>The evaluation of the JSON path did not fail.</summary>
     None,
 
-    /// <summary>The path took more steps than the document's size allows.</summary>
+    /// <summary>Evaluating the JSON path exceeded the work limit, which depends on the document's size.</summary>
     TooManySteps,
 
-    /// <summary>The path had more matches than the document's size allows.</summary>
+    /// <summary>The JSON path's matches exceeded their limit, which depends on the document's size.</summary>
     TooManyMatches,
 
     /// <summary>A regular expression exceeds <see cref="JsonPathLimits.PatternLengthMax"/> or <see cref="JsonPathLimits.PatternStatesMax"/>.</summary>
     PatternTooLarge,
 }
 
-/// <summary>The remaining work that paths may do in one document. The document's size is measured only after the base allowance is used up.</summary>
+/// <summary>The work budget for evaluating JSON paths on one document: a fixed allowance plus an amount that grows with the document's size. The size is measured only after the fixed allowance is used up.</summary>
 internal sealed class JsonPathStepBudget
 {
     private JsonValue _document;
@@ -31,10 +31,7 @@ internal sealed class JsonPathStepBudget
 
     public bool HasFailed => Failure != JsonPathFailure.None;
 
-    /// <summary>
-    /// The number of steps that JSON path evaluation has spent so far under a work limit. It is capped at the fixed allowance that applies regardless of the
-    /// document's size.
-    /// </summary>
+    /// <summary>The work spent so far on evaluating JSON paths, if a work limit applies. The result is capped at the part of the limit that does not depend on the document's size.</summary>
     public long StepsSpent => _isMeasured ? _stepsBase : _stepsBase - _stepsLeft;
 
     public void Begin(JsonValue document, bool isLimited, long stepsBase = JsonPathLimits.StepsBase)
@@ -43,19 +40,16 @@ internal sealed class JsonPathStepBudget
         (_stepsBase, _stepsLeft) = (stepsBase, isLimited ? stepsBase : long.MaxValue);
     }
 
-    /// <summary>Switches the JSON path's step budget to another document, keeping the unspent steps.</summary>
+    /// <summary>Continues JSON path evaluation on another document, carrying over the unused part of the work budget.</summary>
     public void Continue(JsonValue document) => (_document, _isMeasured, _textSize) = (document, HasFailed, 0);
 
-    /// <summary>
-    /// Charges the steps for finding a child among <paramref name="count"/>. A small container may be packed and need a scan. It is always charged as if it
-    /// were, because a document may be packed on one server and not on another.
-    /// </summary>
+    /// <summary>Charges the JSON path's work budget for finding one child in an array or object of <paramref name="count"/> children. A small container is always charged for a linear scan, even if its encoding needs none, because the same document may be encoded differently on another server.</summary>
     public bool TrySpendOnSearch(int count) => TrySpend(1 + (count <= JsonBinaryFormat.PackedMax ? count / 4 : 0));
 
     /// <summary>Charges <paramref name="steps"/> to the path evaluation's budget. False if too few are left or the evaluation has already failed.</summary>
     public bool TrySpend(long steps) => (_stepsLeft -= steps) >= 0 || TryExtend();
 
-    /// <summary>Whether a JSON path's matches of size <paramref name="cells"/> are within the limit.</summary>
+    /// <summary>Whether a JSON path's matches, which take <paramref name="cells"/> units of storage, are within the size limit. If not, the evaluation is aborted.</summary>
     public bool HasRoomFor(long cells)
     {
         if (cells <= JsonPathLimits.CellsBase)
