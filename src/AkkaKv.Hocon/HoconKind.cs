@@ -3,7 +3,7 @@ namespace AkkaKv.Hocon;
 /// <summary>The type of a HOCON value's elements.</summary>
 internal enum HoconKind
 {
-    /// <summary>The value has no elements.</summary>
+    /// <summary>The HOCON value has no elements.</summary>
     Nothing,
 
     /// <summary>All elements of the HOCON value are strings.</summary>

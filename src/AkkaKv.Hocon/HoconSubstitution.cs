@@ -6,7 +6,7 @@ namespace AkkaKv.Hocon;
 /// </summary>
 public class HoconSubstitution : IHoconElement, IMightBeAHoconObject
 {
-    /// <summary>Creates a substitution without a path.</summary>
+    /// <summary>Creates a HOCON substitution with an empty path.</summary>
     public HoconSubstitution() => Path = "";
 
     /// <summary>Creates a substitution; a leading <c>?</c> makes it optional.</summary>
@@ -28,9 +28,7 @@ public class HoconSubstitution : IHoconElement, IMightBeAHoconObject
     /// <summary>Line and column of the dollar sign, for errors; 1-based.</summary>
     internal (int Line, int Column) Position { get; init; }
 
-    /// <summary>
-    /// The field whose value contains this substitution, so that <c>a = ${a} …</c> finds the earlier value; null inside an object that is an array element.
-    /// </summary>
+    /// <summary>The HOCON field whose value contains this substitution; needed to resolve a self-reference such as <c>a = ${a} …</c> to the field's earlier value. Null inside an object that is an array element.</summary>
     internal HoconValue? Field { get; init; }
 
     /// <summary>The absolute path of <see cref="Field"/>.</summary>

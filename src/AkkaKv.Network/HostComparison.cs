@@ -31,7 +31,7 @@ public static class HostComparison
             }
             catch (ArgumentException)
             {
-                // No name server can ever resolve this host, for example a name that is too long, or 0.0.0.0.
+                // The host can never be resolved (for example, its name is too long, or it is 0.0.0.0), so do not retry.
                 return false;
             }
             catch (SocketException)

@@ -3,7 +3,7 @@ using System.Text;
 namespace AkkaKv.Replication;
 
 /// <summary>
-/// The master's side of the link to one replica, from the decision on its PSYNC on.
+/// The master's state machine for its link to one replica, starting when the master chooses a full or partial resynchronisation for the replica's PSYNC.
 /// <code>
 ///   WaitsForSnapshot ──SnapshotReady──► ReceivesSnapshot ──SnapshotSent──► Online ──► Closed
 ///          ▲                                                                 ▲
@@ -39,7 +39,7 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
     /// <summary>The highest offset that the replica has confirmed.</summary>
     public long AckedOffset { get; private set; }
 
-    /// <summary>When <see cref="Step"/> wants a <see cref="ReplicaInput.ReplicaSessionTick"/> at the latest.</summary>
+    /// <summary>The time by which <see cref="Step"/> must next be called with a <see cref="ReplicaInput.ReplicaSessionTick"/>, to send keep-alives and check the replica's link.</summary>
     public long NextDeadline => State switch
     {
         ReplicaState.Closed => long.MaxValue,

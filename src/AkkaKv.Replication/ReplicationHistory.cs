@@ -4,13 +4,10 @@ namespace AkkaKv.Replication;
 /// This node's replication history: its id and offset, its id from before the last promotion with the offset up to which that id is valid, and the backlog.
 /// Decides whether a PSYNC gets a partial or a full resynchronisation.
 /// </summary>
-/// <remarks>
-/// The rules are Redis's (PSYNC version 2). A node's id changes when its history diverges from the one that other nodes know. After a promotion, replicas may
-/// still resync partially up to the second offset. After a master has started or dropped its backlog, none may.
-/// </remarks>
+/// <remarks>The rules are those of Redis's PSYNC version 2. A node's replication id changes when its history diverges from the history that other nodes know. After a promotion, replicas with the old id may still resync partially up to second_repl_offset. After a master has created or dropped its backlog, no replica with the old id may resync partially.</remarks>
 public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId id)
 {
-    /// <summary>The value of <see cref="SecondOffset"/> while there is no second id.</summary>
+    /// <summary>The value of <see cref="SecondOffset"/> while the node has no previous replication id (master_replid2).</summary>
     public const long NoSecondOffset = -1;
 
     /// <summary>True while this node has generated its replication id itself and has not sent the id to any replica.</summary>
@@ -56,7 +53,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         return Buffer.Covers(offset) ? SyncDecision.Continue(offset) : SyncDecision.Full(FullSyncReason.OutsideBacklog);
     }
 
-    /// <summary>Records that another node has received the replication id and follows this history.</summary>
+    /// <summary>Records that another node has received this node's replication id and now replicates under it.</summary>
     public void MarkIdShared() => _isIdSecret = false;
 
     /// <summary>
@@ -74,9 +71,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         Buffer.Start(Offset);
     }
 
-    /// <summary>
-    /// Drops the backlog of a master that has had no replica for repl-backlog-ttl. The id changes, so that no replica resyncs partially across the gap.
-    /// </summary>
+    /// <summary>Drops the backlog of a master that has had no replica for repl-backlog-ttl. The replication id changes, so that no replica can later resync partially and miss the writes made without a backlog.</summary>
     public void StopBacklog(ReplicationId fresh)
     {
         Rename(fresh);
@@ -95,11 +90,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         _isIdSecret = true;
     }
 
-    /// <summary>
-    /// Prepares to follow a master, and keeps a backlog for a later promotion. The id and offset stay as the position to resync from, with one exception: a
-    /// promotion that no other node has seen and that has written nothing is undone. So a crashed master that restarts from its file and becomes a replica can
-    /// resync partially, because its log is a prefix of its successor's.
-    /// </summary>
+    /// <summary>Prepares this node to replicate a master, and keeps a backlog in case it is promoted later. The replication id and offset are kept as the position to resync from. As an exception, if this node was promoted but has written nothing and no other node has seen its new id, it returns to its previous id. This lets a crashed master that restarts from its file and becomes a replica resync partially, because its log is a prefix of the new master's.</summary>
     public void Follow()
     {
         if (_isIdSecret && !SecondId.IsNone && Offset + 1 == SecondOffset)
@@ -113,7 +104,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         }
     }
 
-    /// <summary>A full resynchronisation was loaded: this node now has the master's history and nothing of its own.</summary>
+    /// <summary>Adopts the master's replication id and offset after a full resynchronisation, discarding this node's own replication history.</summary>
     public void AdoptFullSync(ReplicationId masterId, long offset)
     {
         Rename(masterId);
@@ -144,7 +135,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         Buffer.Stop(offset);
     }
 
-    /// <summary>Begins an unrelated history. No partial resynchronisation is possible with earlier data, in either direction.</summary>
+    /// <summary>Starts a new replication history under a fresh id. Afterwards, no partial resynchronisation from the earlier history is possible, with this node as either master or replica.</summary>
     public void Reset(ReplicationId fresh)
     {
         Rename(fresh);

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Replication;
 
-/// <summary>The requests of a replica to its master, and the order in which their answers come.</summary>
+/// <summary>Builds the requests that a replica sends its master, and matches the handshake's replies to them in order.</summary>
 internal sealed class UpstreamHandshake(UpstreamSettings settings)
 {
     /// <summary>
@@ -16,7 +16,7 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
 
     private readonly Queue<string> _awaited = new();
 
-    /// <summary>The buffer for REPLCONF ACK, reused because with a quorum each piece of the replication stream is acknowledged.</summary>
+    /// <summary>The buffer for REPLCONF ACK. It is reused because a replica in a quorum sends an ACK for every chunk of the replication stream that it receives.</summary>
     private readonly ArrayBufferWriter<byte> _ack = new();
     private int _loginsNotRefused;
 

@@ -3,10 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// The state that the parts of one <see cref="MasterMonitor"/> share: the watched instances, epochs and votes, and the time and outbox of the current step. It
-/// has only data and small helpers; the rules are in the parts.
-/// </summary>
+/// <summary>The state shared by the components of one <see cref="MasterMonitor"/>: the watched instances, the epochs and votes, the current time, and the effects produced for the current input. It holds only data and small helpers; the logic is in the components.</summary>
 internal sealed class MonitorState
 {
     private const int TimelinesMax = 32;
@@ -41,7 +38,7 @@ internal sealed class MonitorState
 
     public IProcessLivenessBeacons? Beacons { get; set; }
 
-    /// <summary>The time of the present step, monotonic milliseconds.</summary>
+    /// <summary>The time at which the monitor is handling its current input, in monotonic milliseconds.</summary>
     public long Now { get; set; }
 
     /// <summary>By how many milliseconds the monitor's time is ahead of the host's clock; see <see cref="PauseExcludingClock.AheadMs"/>.</summary>
@@ -73,13 +70,13 @@ internal sealed class MonitorState
     /// <summary>This sentinel started without state, and may have voted in epochs that it does not remember.</summary>
     public bool MayHaveForgotten { get; set; }
 
-    /// <summary>The watched address of the node that holds this sentinel's lease grant, or may hold one from before a restart.</summary>
+    /// <summary>The address, as this sentinel knows it, of the node that holds this sentinel's lease grant or may still hold one from before the sentinel restarted.</summary>
     public HostPort? LeaseHolder { get; set; }
 
     /// <summary>An unknown node may hold a lease grant from before a restart.</summary>
     public bool HasUnknownLeaseHolder { get; set; }
 
-    /// <summary>Since when the persisted state says that a node other than the master has a lease; null if it does not.</summary>
+    /// <summary>When this sentinel last saved or restored a state that records a lease grant to a node other than the master; null if the saved state has no such grant.</summary>
     public long? PromisedElsewhereSince { get; set; }
 
     /// <summary>The last master epoch granted in a shard with a quorum, and the master that got it.</summary>
@@ -110,7 +107,7 @@ internal sealed class MonitorState
     /// <summary>The master address that clients are given.</summary>
     public HostPort CurrentAddress => NewMaster?.Address ?? Master.Address;
 
-    /// <summary>The master and its replicas. The array is kept while they stay the same, because every step walks it several times.</summary>
+    /// <summary>The master and its replicas. The array is cached until they change, because the monitor iterates over it several times for every input.</summary>
     public WatchedInstance[] Instances
     {
         get
@@ -125,13 +122,13 @@ internal sealed class MonitorState
         }
     } = [];
 
-    /// <summary>No instance and no peer is down, and this sentinel trusts its clock.</summary>
+    /// <summary>Whether the master, all replicas and all other sentinels are up, and this sentinel is not in TILT mode.</summary>
     public bool IsAllUp => !InTilt && !Master.IsDown && !Replicas.Exists(replica => replica.IsDown) && !Peers.Exists(peer => peer.IsDown);
 
     /// <summary>Maps each instance's host name to the IP address at which the instance was last reached.</summary>
     public Dictionary<string, string> ReachedHosts { get; } = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>An instance's address as reported to clients. Sentinels and nodes keep using the name by which they know the instance.</summary>
+    /// <summary>Returns an instance's address as it is reported to clients, which may have an IP address in place of the host name. Sentinels and nodes keep using the host name among themselves.</summary>
     public HostPort Shown(HostPort address) =>
         Identity.TellsAddresses && ReachedHosts.TryGetValue(address.Host, out var reached) ? address with { Host = reached } : address;
 
@@ -162,7 +159,7 @@ internal sealed class MonitorState
     public void Event(EventLevel level, string channel, string message)
     {
         Outbox.Add(new PublishEvent(level, channel, message));
-        // TILT concerns the sentinel and not a master; Redis runs no script for it either.
+        // As in Redis, TILT events do not run the notification script, because they concern the sentinel and not a master.
         if (level == EventLevel.Warning && Settings.NotificationScript is { } script && channel is not ("+tilt" or "-tilt"))
         {
             Outbox.Add(new RunScript([script, channel, message]));
@@ -181,12 +178,12 @@ internal sealed class MonitorState
         }
 
         (from, to) = (Shown(from), Shown(to));
-        // Redis's sentinel.conf: <master-name> <role> <state> <from-ip> <from-port> <to-ip> <to-port>; the state is always "start".
+        // The script's arguments, as documented in Redis's sentinel.conf: <master-name> <role> <state> <from-ip> <from-port> <to-ip> <to-port>. The state is always "start".
         Outbox.Add(new RunScript(
             [script, Settings.Name, isLeader ? "leader" : "observer", "start", from.Host, Text(from.Port), to.Host, Text(to.Port)]));
     }
 
-    /// <summary>Records a finished failover, in this monitor's history and with the host.</summary>
+    /// <summary>Adds a finished failover's timeline to this monitor's history, and emits an effect so that the sentinel process records it too.</summary>
     public void Record(FailoverTimeline timeline)
     {
         if (Timelines.Count == TimelinesMax)
@@ -198,7 +195,7 @@ internal sealed class MonitorState
         Outbox.Add(new RecordTimeline(timeline));
     }
 
-    /// <summary>Announces the master to routers and data nodes, once per configuration.</summary>
+    /// <summary>Announces the master to routers and data nodes, unless the same address and config epoch were already announced last time.</summary>
     public void Announce(HostPort address)
     {
         var announcement = new AnnounceMaster(Settings.Name, address, ConfigEpoch);

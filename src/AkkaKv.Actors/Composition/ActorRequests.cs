@@ -10,7 +10,7 @@ namespace AkkaKv.Actors.Composition;
 /// </summary>
 internal sealed class ActorRequests(ActorSystem system, SerialQueue queue)
 {
-    /// <summary>Opening a port is fast, but waiting for a processor can take long when many nodes start at once.</summary>
+    /// <summary>The timeout for opening a port. It is long because the process may wait a long time for a CPU when many nodes start at once.</summary>
     private static readonly TimeSpan ListenTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Sends a request to an actor, and passes the answer to a callback. No answer comes if the actor has stopped.</summary>

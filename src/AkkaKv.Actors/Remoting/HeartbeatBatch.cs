@@ -16,7 +16,7 @@ internal readonly ref struct HeartbeatBatch
 
     private HeartbeatBatch(bool isOutermost) => _isOutermost = isOutermost;
 
-    /// <summary>Opens a heartbeat batch on the calling thread.</summary>
+    /// <summary>Starts buffering the heartbeat frames that the calling thread writes, until the returned batch is disposed.</summary>
     public static HeartbeatBatch Open()
     {
         var batch = new HeartbeatBatch(isOutermost: !_isOpen);
@@ -24,7 +24,7 @@ internal readonly ref struct HeartbeatBatch
         return batch;
     }
 
-    /// <summary>Flushes a connection at the end of the thread's heartbeat batch, or now if no batch is open.</summary>
+    /// <summary>Flushes a connection now or, if this thread is batching heartbeat frames, when the batch ends.</summary>
     public static void Flush(NodeAssociation connection)
     {
         if (_isOpen)

@@ -32,7 +32,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
     {
         RestorePoint? before = null, after = null;
 
-        // Prefer a single backup taken at exactly the requested time, because it does not depend on the continuous backup's files.
+        // Search the one-off backups first. One taken at exactly the requested time is preferred, because it does not depend on the continuous backup's files.
         foreach (var backup in backups.OrderBy(backup => backup.IsContinuous))
         {
             var last = await backup.ReadAsync(manifest => _pages.FindLastAsync(backup.Index, ManifestListTypes.Points, manifest.Points, timeMs, stop), stop);
@@ -87,7 +87,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
 
         Task<bool> MoveNextAsync()
         {
-            // Rethrows a failed read, unless the newest manifest shows that retention has removed this snapshot and its log.
+            // If the read fails, check the newest manifest: report that the snapshot has expired if retention has removed it, and otherwise rethrow the error.
             var step = pieces.MoveNextAsync().AsTask();
             return ReadChainAsync(chainId, stop, _ => step);
         }
@@ -122,9 +122,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         }
     }
 
-    /// <summary>
-    /// Reads a part of one log segment into a pooled array. If the continuous backup has replaced the segment, the new segment has the same bytes and more.
-    /// </summary>
+    /// <summary>Reads part of an archived log segment into a pooled array. It does no harm if a continuous backup has replaced the segment meanwhile, because the new segment starts with the same bytes.</summary>
     public Task<ArraySegment<byte>> ReadSegmentAsync(string chainId, long fromOffset, long toOffset, CancellationToken stop) =>
         ReadChainAsync(chainId, stop, async chain =>
     {
@@ -137,10 +135,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         return (await files.ReadAsync(folder, segment.File, stop)).Slice((int)(fromOffset - segment.Offset), (int)(toOffset - fromOffset));
     });
 
-    /// <summary>
-    /// Whether a damaged backup may contain a restore point closer to the requested time. If a single backup has lost its manifest, only its start time is
-    /// known. If a continuous backup has, the fallback copy of the manifest still lists every restore point up to the time of that copy.
-    /// </summary>
+    /// <summary>Whether a damaged backup may contain a restore point closer to the requested time. When a one-off backup has lost its manifest, only its start time is known. When a continuous backup has lost its manifest, the fallback copy still lists every restore point up to the time when that copy was written.</summary>
     private static bool MayHideBetterPoint(BackupFolder backup, long timeMs, RestorePoint? before) =>
         backup.Damage is not null && (ArchiveNames.StartOf(backup.Name) is { } startMs
             ? before is null || (startMs <= timeMs && before.TimeMs <= startMs)

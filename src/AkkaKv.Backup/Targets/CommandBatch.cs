@@ -9,7 +9,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>Encoded commands with their slots. They are assigned to shards only when they are sent, since slots may move until then.</summary>
+/// <summary>A batch of RESP-encoded commands for the target cluster, each with the hash slots of its keys. Commands are assigned to shards only when the batch is sent, because slots may move until then.</summary>
 internal sealed class CommandBatch
 {
     /// <summary>
@@ -32,7 +32,7 @@ internal sealed class CommandBatch
 
     public bool IsFull => _bytes.WrittenCount >= FullBytes || Count >= FullCount;
 
-    /// <summary>Whether a command carries data from one slot to another.</summary>
+    /// <summary>Whether any command in the batch uses keys of more than one hash slot, and so may move data between slots.</summary>
     public bool LinksSlots => _slots.Count > Count;
 
     private static ReadOnlySpan<byte> SetHeader => "*3\r\n$3\r\nSET\r\n"u8;
@@ -67,9 +67,7 @@ internal sealed class CommandBatch
 
     public void Add(int database, params ReadOnlySpan<byte[]> words) => Add(database, new OwnedArguments(words).View);
 
-    /// <summary>
-    /// Adds a command. Writes to the marker keys of a restore or copy are skipped; the source has such keys if it is itself the target of a job.
-    /// </summary>
+    /// <summary>Adds a command to the batch, unless it writes one of the keys that record an unfinished restore or copy. The source cluster has such keys if it is itself being restored or copied into.</summary>
     public void Add(int database, in Arguments command)
     {
         _keys.Clear();
@@ -132,7 +130,7 @@ internal sealed class CommandBatch
         return true;
     }
 
-    /// <summary>A master propagates a command only if it took effect, so its conditions are known to hold.</summary>
+    /// <summary>Conditions such as NX and XX can be dropped when a command is split, because a master propagates a command only if it took effect.</summary>
     private bool TrySplit(int database, CommandRow row, in Arguments command)
     {
         switch (row.Name)
@@ -174,10 +172,7 @@ internal sealed class CommandBatch
         }
     }
 
-    /// <summary>
-    /// Splits a multi-key command into one command per slot. The writes to one key stay together, because the command may check them all before it applies the
-    /// first.
-    /// </summary>
+    /// <summary>Splits a multi-key command into one command per hash slot. All writes to the same key stay in one command, because the command may validate them all before it applies the first.</summary>
     private void AddBySlot(int database, in Arguments command, int width)
     {
         var keys = new List<(int Slot, int Position)>(_keys.Count);
@@ -246,7 +241,7 @@ internal sealed class CommandBatch
         _entries.Add(new BatchedCommand(database, start.._bytes.WrittenCount, firstSlot.._slots.Count, IsPair: false));
     }
 
-    /// <summary>Grows the buffer once, instead of doubling it for the line end behind a huge value. Returns where the command begins.</summary>
+    /// <summary>Reserves buffer space for a whole command, and returns the offset at which the command will start. Otherwise the CRLF after a huge value could make the buffer double in size.</summary>
     private int Reserve(long argumentBytes, int argumentCount)
     {
         var bytes = argumentBytes + ((argumentCount + 1L) * FramingBytesMax);

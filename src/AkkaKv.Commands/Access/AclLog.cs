@@ -6,7 +6,7 @@ internal sealed record AclLogEntry(AclDenialReason Reason, AclRequestOrigin Orig
     /// <summary>How many times the denial occurred.</summary>
     public long Count { get; set; } = 1;
 
-    /// <summary>The entry's id, which a repeated denial keeps.</summary>
+    /// <summary>The id of the ACL LOG entry. It does not change when the same denial occurs again.</summary>
     public long Id { get; set; }
 
     /// <summary>When the denial first occurred, in Unix milliseconds.</summary>

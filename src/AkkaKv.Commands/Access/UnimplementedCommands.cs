@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Access;
 /// </summary>
 internal static class UnimplementedCommands
 {
-    /// <summary>The only unimplemented category that Redis 8 has without modules.</summary>
+    /// <summary>The ACL category of Redis 8's array commands. It is the only category of Redis 8 without modules that AkkaKv does not implement.</summary>
     public const string ArrayCategory = "array";
 
     private static readonly FrozenSet<string> Categories = FrozenSet.Create(StringComparer.OrdinalIgnoreCase, ArrayCategory, "timeseries");

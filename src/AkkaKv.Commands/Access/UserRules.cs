@@ -42,7 +42,7 @@ internal static class UserRules
                 .Concat(selectors));
     }
 
-    /// <summary>The user's flags as rules. Redis 8 always shows sanitize-payload or skip-sanitize-payload.</summary>
+    /// <summary>Lists the user's flags as ACL rules, such as "on" and "nopass". In Redis 8's format the list always includes sanitize-payload or skip-sanitize-payload.</summary>
     public static IEnumerable<string> Flags(AclUser user, bool asRedis8)
     {
         yield return user.IsEnabled ? "on" : "off";
@@ -139,7 +139,7 @@ internal static class UserRules
         string? open = null;
         foreach (string word in words)
         {
-            // As in Redis, a second opening parenthesis discards the unfinished selector.
+            // As in Redis, if an ACL selector is still unclosed when another one opens with "(", the unclosed selector is discarded.
             if (word.StartsWith('(') && !word.EndsWith(')'))
             {
                 open = opening = word;

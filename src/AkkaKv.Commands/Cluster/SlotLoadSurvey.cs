@@ -21,7 +21,7 @@ internal sealed class SlotLoadSurvey(Store store)
     /// <summary>The number of commands for each slot since the survey began.</summary>
     public long[] Commands { get; } = new long[KeySlot.Count];
 
-    /// <summary>Whether all keys have been measured.</summary>
+    /// <summary>Whether the memory of all keys has been measured.</summary>
     public bool IsComplete => _database == store.DatabaseCount;
 
     /// <summary>Measures the memory of a few more keys; false if no keys were left.</summary>

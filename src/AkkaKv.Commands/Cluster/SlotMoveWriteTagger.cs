@@ -19,7 +19,7 @@ internal sealed class SlotMoveWriteTagger(CommandEngine engine)
 
     private ClientSession? _markedBy;
 
-    /// <summary>On a replica: whether the master's current write belongs to a move.</summary>
+    /// <summary>On a replica: whether the write currently received from the master belongs to a slot move.</summary>
     public bool IsMarked => _markedBy is not null;
 
     /// <summary>
@@ -55,10 +55,7 @@ internal sealed class SlotMoveWriteTagger(CommandEngine engine)
         }
     }
 
-    /// <summary>
-    /// Clears the flag that says the next write belongs to a slot move, when the connection that set it closes. The next connection may carry another master's
-    /// writes.
-    /// </summary>
+    /// <summary>Clears the flag that says the next write belongs to a slot move, if the closing connection had set the flag. The next replication connection may come from a different master.</summary>
     public void Disconnected(ClientSession session)
     {
         if (_markedBy == session)

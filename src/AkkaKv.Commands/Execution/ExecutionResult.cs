@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Tells the host how to continue with a session after a request has been executed.</summary>
+/// <summary>Tells the connection's handler what to do with a client session after one of its requests has been executed.</summary>
 public enum ExecutionResult
 {
     /// <summary>Go on with the session's next request.</summary>

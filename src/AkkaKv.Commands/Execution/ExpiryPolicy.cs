@@ -13,7 +13,7 @@ public sealed class ExpiryPolicy
     /// <summary>How many expired keys are removed between clock reads: some tens of microseconds of work.</summary>
     private const int KeysPerRound = 32;
 
-    /// <summary>How many entries of the expiry index are searched between clock reads for keys whose expiry was postponed during a slot move.</summary>
+    /// <summary>How many entries of the expiry index are examined between two clock reads, when searching for keys whose expiry was postponed during a slot move.</summary>
     private const int IndexEntriesPerRound = 1024;
 
     private readonly CommandEngine _engine;
@@ -91,7 +91,7 @@ public sealed class ExpiryPolicy
             return _engine.Replication.IsReplica && _engine.Server.Loading is null && OfReplica.RemoveNext(nowMs);
         }
 
-        // No further expiry is postponed while the postponed keys are being rechecked, so the recheck always ends.
+        // Recheck the keys whose expiry was postponed during a slot move before expiring any others. That way no more expiries are postponed during the recheck, so it always finishes.
         if (_isResuming && ResumeSome())
         {
             return true;

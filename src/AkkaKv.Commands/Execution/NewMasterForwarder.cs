@@ -5,15 +5,12 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// Forwards requests that reach a former master after a planned handover. The new master executes them, and each client gets its reply before it is
-/// disconnected. Libraries then find the new master themselves, but they do not retry a failed request, which makes job queues lose jobs.
-/// </summary>
+/// <summary>Forwards requests that reach a former master after a planned handover to the new master. Each client gets its reply and is then disconnected, after which its library finds the new master. Without forwarding these requests would fail, and job queues would lose jobs because client libraries do not retry them.</summary>
 internal sealed class NewMasterForwarder(CommandEngine engine)
 {
     private long _untilMs;
 
-    /// <summary>Whether requests are being forwarded: there is a new master that clients may not know yet.</summary>
+    /// <summary>Whether this former master is forwarding requests to the new master, which clients may not know about yet.</summary>
     public bool IsForwarding { get; private set; }
 
     /// <summary>The number of clients that wait for the new master's reply to a forwarded request.</summary>
@@ -32,10 +29,7 @@ internal sealed class NewMasterForwarder(CommandEngine engine)
     public bool CanForward(ClientSession session, CommandRow row) =>
         !row.Has(CommandFlags.Blocking) && row.Name is not ("evalsha" or "evalsha_ro") && CanForward(session);
 
-    /// <summary>
-    /// Whether a client's requests can be forwarded. Its connection must have no state that the new master would need. It must have all permissions, because
-    /// the request runs there as this node's user and a script's calls are checked only there. Libraries that retry by themselves are excluded.
-    /// </summary>
+    /// <summary>Whether a client's requests can be forwarded to the new master. The client's connection must have no state that the new master would need. The client must have all ACL permissions, because the request runs on the new master as this node's user, and a script's commands are checked only there. Clients whose library retries by itself are excluded.</summary>
     public bool CanForward(ClientSession session) =>
         IsForwarding && (session.Account is null or { HasAllPermissions: true }) && !RetryingClientLibraries.Has(session.LibraryName)
         && session is
@@ -86,7 +80,7 @@ internal sealed class NewMasterForwarder(CommandEngine engine)
             session.Output.Write(reply);
             if (session.Host.HasMoreInput)
             {
-                // The client has already sent more requests, which a disconnect would lose.
+                // Keep the connection open: the client has already sent more requests, which a disconnect would lose.
                 (session.IsFromFormerTerm, session.Transaction) = (true, null);
                 engine.Waiting.Finish(session);
                 return;

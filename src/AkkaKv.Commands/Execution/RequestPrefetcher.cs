@@ -15,7 +15,7 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
     private readonly ElementPrefetch _elements = new();
     private readonly ulong[] _draws = new ulong[ElementPrefetch.ElementsMax];
 
-    /// <summary>Prefetches from request <paramref name="first"/> on. Returns the index of the request before which to prefetch again.</summary>
+    /// <summary>Prefetches memory for the batch's next requests, starting at index <paramref name="first"/>. Returns the index of the first request not covered, where the caller should prefetch again.</summary>
     public int At(Database database, CommandTable commands, RequestBatch batch, int first)
     {
         int end = Math.Min(batch.Count, first + KeyPrefetch.KeysMax);
@@ -73,10 +73,7 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
         return requests.Length;
     }
 
-    /// <summary>
-    /// Prefetches the keys of one request: argument <paramref name="first"/> and every <paramref name="step"/> arguments after it. Returns the argument before
-    /// which to prefetch again.
-    /// </summary>
+    /// <summary>Prefetches a batch of a request's keys, which are at argument <paramref name="first"/> and then every <paramref name="step"/> arguments. Returns the argument index at which the caller should prefetch the next batch.</summary>
     public int AtKeys(Database database, in Arguments request, int first, int step)
     {
         if (request.Count - first <= step || !KeyPrefetch.IsWorthwhile(database))
@@ -122,7 +119,7 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
         return count;
     }
 
-    /// <summary>Prefetches for several requests. A separate method, so that a single request does not pay for zeroing the stack buffer.</summary>
+    /// <summary>Prefetches memory for several requests. This is a separate method so that the single-request path does not pay for zeroing the stack buffer.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     private int AtSeveral(Database database, CommandTable commands, RequestBatch batch, int first, int count)
     {

@@ -15,7 +15,7 @@ internal sealed class ElementScan
 {
     private const long DefaultCount = 10;
 
-    // Limits the buckets that one scan visits in a sparse table.
+    // How many hash table buckets a scan may visit per element requested with COUNT. This bounds the work in a sparse table.
     private const long StepsPerElementWanted = 10;
 
     private readonly OutputBuffer _gathered = new();
@@ -64,14 +64,14 @@ internal sealed class ElementScan
         return scan.TryReadOptions(type) ? scan : null;
     }
 
-    /// <summary>Whether an element matches the pattern. Call it for every element.</summary>
+    /// <summary>Whether a scanned element matches the MATCH pattern; always true if no pattern was given.</summary>
     public bool Matches(ReadOnlySpan<byte> element) =>
         _patternArgument == 0 || GlobPattern.IsMatch(_context.Args[_patternArgument], element);
 
     /// <summary>Counts the reply items that were written for one scanned element.</summary>
     public void Wrote(int items) => _written += items;
 
-    /// <summary>Whether the scan continues after a step that returned this cursor.</summary>
+    /// <summary>Whether the scan should visit another bucket: the cursor has not reached the end, and neither COUNT nor the limit on visited buckets has been reached.</summary>
     public bool ShouldContinue(ulong cursor) => cursor != 0 && _stepsLeft-- > 0 && _written < _wanted;
 
     /// <summary>Writes the reply: the cursor and the buffered elements.</summary>

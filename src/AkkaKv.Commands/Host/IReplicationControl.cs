@@ -16,7 +16,7 @@ public enum MasterWritePermission
     Refused,
 }
 
-/// <summary>The replication side of the server as commands see it. All calls come from the thread that runs the engine.</summary>
+/// <summary>The interface through which commands query and control the server's replication. All calls come from the thread that runs the command engine.</summary>
 public interface IReplicationControl
 {
     /// <summary>Whether this server is a replica: it has a configured master, whatever the state of the link.</summary>
@@ -93,13 +93,10 @@ public interface IReplicationControl
     /// <summary>Aborts a running FAILOVER. Returns an error's text, or null.</summary>
     string? AbortFailover();
 
-    /// <summary>
-    /// PSYNC or SYNC from <paramref name="session"/>: from now on the connection belongs to replication. The host writes the answer (also
-    /// errors) and the stream itself.
-    /// </summary>
+    /// <summary>Handles PSYNC or SYNC from <paramref name="session"/>, whose connection is used only for replication from then on. The implementation writes the reply, including any error, and the replication stream.</summary>
     void BeginSync(ClientSession session, in Arguments request);
 
-    /// <summary>REPLCONF from <paramref name="session"/>: options before PSYNC, acknowledgements after it. The host writes the reply, if any.</summary>
+    /// <summary>Handles REPLCONF from <paramref name="session"/>, which carries a replica's options before PSYNC and its acknowledgements afterwards. The implementation writes the reply, if any.</summary>
     void ReplicaConfiguration(ClientSession session, in Arguments request);
 
     /// <summary>Reports that the connection of a replica, handed over with <see cref="BeginSync"/>, has closed.</summary>
@@ -116,7 +113,7 @@ public interface IReplicationControl
 /// <param name="LagSeconds">The seconds since the replica's last acknowledgement.</param>
 public sealed record ReplicaFacts(string Host, int Port, string State, long Offset, long LagSeconds);
 
-/// <summary>The link of a replica to its master.</summary>
+/// <summary>The state of a replica's link to its master.</summary>
 public sealed record MasterLinkFacts
 {
     /// <summary>Whether a command from the master failed here, so that the data may differ until a full resynchronisation.</summary>
@@ -151,7 +148,7 @@ public sealed record MasterLinkFacts
     /// <summary>The seconds since the link to the master broke; -1 if it was never up.</summary>
     public long DownSinceSeconds { get; init; } = -1;
 
-    /// <summary>The offset up to which the stream was received.</summary>
+    /// <summary>The offset up to which this replica has received the master's replication stream.</summary>
     public long ReadOffset { get; init; }
 }
 
@@ -162,9 +159,7 @@ public sealed record MasterLinkFacts
 public sealed record LeaseFacts(MasterWritePermission Right, long RemainingMs, int Sentinels);
 
 /// <summary>The quorum of a shard, as a data node sees it.</summary>
-/// <param name="MemberState">
-/// The member state that sentinels read: the epoch of the node's data, whether it still has everything it confirmed, and the quorum's members.
-/// </param>
+/// <param name="MemberState">The node's state as a quorum member, as text for the sentinels: the epoch of its data, whether it still has every write that it confirmed, and the list of quorum members.</param>
 public sealed record QuorumFacts(string MemberState)
 {
     /// <summary>The name under which the sentinels watch the shard.</summary>
@@ -219,7 +214,7 @@ public sealed record ReplicationFacts
     /// <summary>The replication offset.</summary>
     public long Offset { get; init; }
 
-    /// <summary>The replication offset up to which <see cref="ReplicationId2"/> is valid; -1 if there is no second id.</summary>
+    /// <summary>The first replication offset for which <see cref="ReplicationId2"/> is no longer valid (second_repl_offset); -1 if there is no such id.</summary>
     public long SecondOffset { get; init; } = -1;
 
     /// <summary>Whether a replication backlog exists.</summary>

@@ -190,7 +190,7 @@ internal sealed class FunctionLibraries(RunningScript host, ServerSettings setti
         Bytes += library.Code.Length + EntryBytes;
         foreach (RegisteredFunction function in library.Functions)
         {
-            // FCALL ignores case, so of names that differ only in case the first wins, as in Redis.
+            // FCALL ignores case. If two function names differ only in case, the one registered first wins, as in Redis.
             _functions.TryAdd(function.Name, function);
             Bytes += EntryBytes;
         }

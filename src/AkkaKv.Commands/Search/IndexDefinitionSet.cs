@@ -28,7 +28,7 @@ public sealed class IndexDefinitionSet
     /// <summary>The number of search indexes in the set.</summary>
     public int Count => _indexes.Count;
 
-    /// <summary>A message for each definition or command from another server that could not be applied, up to a hundred.</summary>
+    /// <summary>An error message for each search index definition or search command from another server that could not be applied. At most 100 are kept.</summary>
     public ImmutableList<string> Losses { get; }
 
     /// <summary>
@@ -57,7 +57,7 @@ public sealed class IndexDefinitionSet
         }
     }
 
-    /// <summary>Builds an index set from requests such as those in <see cref="Requests"/>.</summary>
+    /// <summary>Builds a set of search index definitions from FT.CREATE and FT.ALIASADD requests, like those in <see cref="Requests"/>.</summary>
     /// <exception cref="SearchException">A request that defines an index or alias is rejected.</exception>
     public static IndexDefinitionSet Of(IEnumerable<byte[][]> requests) =>
         requests.Aggregate(Empty, (all, request) => all.Apply(new OwnedArguments(request).View));
@@ -97,7 +97,7 @@ public sealed class IndexDefinitionSet
         ];
     }
 
-    /// <summary>One repeatable command that gives a server the set's indexes, without rebuilding those that the server already has.</summary>
+    /// <summary>Returns an idempotent FT._RESTORE command that creates these search indexes on a server, without rebuilding those that the server already has.</summary>
     public OwnedArguments ToCommand(bool keepsOthers) =>
         new("FT._RESTORE"u8.ToArray(), IndexPayload.Create(Requests), (keepsOthers ? "REPLACE"u8 : "FLUSH"u8).ToArray());
 

@@ -5,7 +5,7 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>Creates the steps of a query. Called when its index is complete, and again if the index is replaced meanwhile.</summary>
+/// <summary>Creates a search query's work as a sequence of short steps, between which other requests can run. Called once the search index is fully built, and again if the index is replaced while the query runs.</summary>
 /// <param name="reply">The writer for the query's reply; it is empty each time the query starts.</param>
 /// <param name="nowMs">The current time in Unix milliseconds.</param>
 internal delegate IEnumerable<WorkStep> QuerySteps(ReplyWriter reply, long nowMs);
@@ -64,7 +64,7 @@ internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps st
         ? string.Create(CultureInfo.InvariantCulture, $"{TimeoutError}: the index is still being built ({(int)(entry.BuiltShare * 100)} % done)")
         : TimeoutError);
 
-    /// <summary>Frees the resources of the query's steps. The next step restarts the query from the beginning.</summary>
+    /// <summary>Discards the query's progress and its buffered reply. When the query next runs, it restarts from the beginning.</summary>
     public void Reset()
     {
         _steps?.Dispose();

@@ -2,7 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Sessions;
 
-/// <summary>Why a session waits.</summary>
+/// <summary>The state of a blocked client session, which says what the session is waiting for.</summary>
 public abstract record BlockedState
 {
     /// <summary>When the blocked session times out, in Unix milliseconds; <see cref="long.MaxValue"/> for never.</summary>
@@ -11,11 +11,11 @@ public abstract record BlockedState
     /// <summary>Whether CLIENT UNBLOCK may end the wait.</summary>
     public virtual bool CanBeUnblocked => true;
 
-    /// <summary>The session's node in the list of blocked sessions.</summary>
+    /// <summary>The session's linked-list node in the list of blocked sessions.</summary>
     internal LinkedListNode<ClientSession>? ListNode { get; set; }
 }
 
-/// <summary>A request that is held before execution, and runs when the hold ends.</summary>
+/// <summary>The state of a session whose request has been delayed before execution, for example by CLIENT PAUSE. The request runs when the reason for the delay ends.</summary>
 public abstract record HeldBackRequest(OwnedArguments Request) : BlockedState
 {
     /// <inheritdoc/>

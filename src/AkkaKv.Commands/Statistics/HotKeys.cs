@@ -41,7 +41,7 @@ internal sealed class HotKeysCostTotals
 /// </summary>
 internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long startedAtMs)
 {
-    /// <summary>The largest key list capacity that is kept between requests.</summary>
+    /// <summary>The reused list of a request's key positions is released if its capacity has grown beyond this size.</summary>
     private const int KeptPositionsMax = 1024;
 
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
@@ -67,7 +67,7 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
     /// <summary>The total run time and bytes of the sampled commands in the slots that HOTKEYS observes.</summary>
     public HotKeysCostTotals Sampled { get; } = new();
 
-    /// <summary>The processor time of the whole process during the collection.</summary>
+    /// <summary>The CPU time that the whole process used while HOTKEYS was collecting statistics.</summary>
     public (long UserMs, long SystemMs) ProcessorTime
     {
         get
@@ -79,7 +79,7 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
 
     public long ElapsedMs(long nowMs) => Math.Max(0, (_stoppedAtMs ?? nowMs) - startedAtMs);
 
-    /// <summary>Whether commands are still counted. Stops the collection if its duration is over.</summary>
+    /// <summary>Whether HOTKEYS is still collecting statistics. Stops the collection if its duration has elapsed.</summary>
     public bool IsActive(long nowMs)
     {
         if (_stoppedAtMs is null && options.DurationMs > 0 && nowMs - startedAtMs >= options.DurationMs)
@@ -94,7 +94,7 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
 
     public void Record(CommandRow row, in Arguments request, in CommandCallCost cost, long nowMs)
     {
-        // A transaction's commands are counted instead of EXEC, and a script instead of its commands.
+        // Count a transaction's individual commands, not its EXEC. Count a script as a whole, not the commands that it calls.
         if (!IsActive(nowMs) || row == engine.ExecRow || cost.RequestBytes == 0 || row.Parent?.Name == "hotkeys")
         {
             return;

@@ -53,10 +53,10 @@ public sealed class CommandRow
     /// <summary>Whether the reply may reveal data. On a shard with a quorum, such a reply waits until a majority has that data.</summary>
     public bool MayRevealData { get; }
 
-    /// <summary>Like <see cref="MayRevealData"/>, but false for EXEC, whose transaction may contain only administrative commands.</summary>
+    /// <summary>Whether the command's reply may reveal stored data. Unlike <see cref="MayRevealData"/>, this is false for EXEC, because a transaction might consist solely of administrative commands.</summary>
     internal bool IsDataCommand { get; }
 
-    /// <summary>The options with which a write command is safe to run twice.</summary>
+    /// <summary>The rule that says with which options this write command can safely be executed twice.</summary>
     internal WriteRepeatRule RepeatRule { get; }
 
     /// <summary>The group under which COMMAND DOCS lists the command.</summary>
@@ -124,7 +124,7 @@ public sealed class CommandRow
     /// <summary>The parent command of a subcommand; null for a top-level command.</summary>
     public CommandRow? Parent { get; private set; }
 
-    /// <summary>The row's index in the statistics arrays.</summary>
+    /// <summary>The command's index in the per-command statistics arrays.</summary>
     public int Id { get; private set; } = -1;
 
     /// <summary>Whether clients can run the command, because it or one of its subcommands has a handler.</summary>
@@ -175,7 +175,7 @@ public sealed class CommandRow
         return null;
     }
 
-    /// <summary>Copies the row for another command table, with the given subcommands.</summary>
+    /// <summary>Copies this command's definition for use in another command table, with the given subcommands.</summary>
     internal CommandRow Copy(IReadOnlyList<CommandRow> subcommands) => new(Name, Arity, Since, _flags, Handler)
     {
         Categories = Categories,

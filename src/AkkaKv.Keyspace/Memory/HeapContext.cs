@@ -9,7 +9,7 @@ internal sealed class HeapContext(MemorySource source, MemoryReserve? reserve = 
     /// <summary>The source from which the heaps allocate memory.</summary>
     public MemorySource Source => source;
 
-    /// <summary>Bytes in use in all heaps of the context.</summary>
+    /// <summary>The total bytes in use in all heaps that share this state, normally those of one store.</summary>
     public long UsedBytes { get; set; }
 
     /// <summary>
@@ -20,7 +20,7 @@ internal sealed class HeapContext(MemorySource source, MemoryReserve? reserve = 
     /// <summary>The initial LRU or LFU eviction data of newly created keys.</summary>
     public uint NewEntryClock { get; set; }
 
-    /// <summary>A received large value whose buffer the store may take over; see <see cref="Store.Offered"/>.</summary>
+    /// <summary>The receive buffer of a large value from a client, which the store may adopt instead of copying the value; see <see cref="Store.Offered"/>.</summary>
     public LargeValueReceiveBuffer? Offered { get; set; }
 
     /// <summary>

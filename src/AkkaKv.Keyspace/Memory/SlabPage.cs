@@ -11,7 +11,7 @@ namespace AkkaKv.Keyspace.Memory;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct SlabPage
 {
-    /// <summary>Bytes before the first block: one cache line, so that blocks of 64 bytes are cache lines themselves.</summary>
+    /// <summary>The size of a slab page's header. It is one cache line, so that 64-byte blocks are aligned to cache lines.</summary>
     public const int HeaderSize = 64;
 
     /// <summary>Bytes of a slab page that are available for blocks.</summary>
@@ -70,7 +70,7 @@ internal unsafe struct SlabPage
             return block;
         }
 
-        // A page is always in native memory, so nothing needs to be pinned.
+        // A slab page is always in native memory, so taking its address needs no pinning.
         return (byte*)Unsafe.AsPointer(ref this) + HeaderSize + (_untouched++ * (nuint)_blockSize);
     }
 

@@ -8,13 +8,7 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// One database's part of a snapshot. It is tied to the contents that the database had at the start: swapping databases does not affect it, and after a flush
 /// it keeps the contents until it is done.
 /// </summary>
-/// <remarks>
-/// Each entry has one mark bit per snapshot, and the database holds the current value of each bit, which new entries get. An entry whose bit differs from the
-/// database's existed at the snapshot's start and has not been visited. A writer hands such an entry to the snapshot before changing it. Both that and a
-/// regular visit set the entry's bit to the database's value. At the end all bits are equal, so the next snapshot starts by flipping the database's bit without
-/// touching any entry. The iteration works like SCAN, which misses no remaining entry; the bit filters out duplicates. Elements of large values have such bits
-/// too, so a large value is iterated in the same way instead of being copied whole.
-/// </remarks>
+/// <remarks>Each key has one bit per running snapshot that tells whether the snapshot has visited it. The database holds the bit value that currently means "visited", and new keys get that value. A key with the opposite value existed when the snapshot started and has not been visited, so a writer hands it to the snapshot before changing it. Both this handover and a regular visit mark the key as visited. When a snapshot ends, all keys have the same bit value, so the next snapshot starts by flipping the database's value without touching any key. The iteration works like SCAN and misses no remaining key; the bit filters out duplicates. Elements of large values have the same bits, so a large value is iterated in the same way instead of being copied whole.</remarks>
 internal sealed class DatabaseSnapshot : IDisposable
 {
     private readonly byte _bit;
@@ -27,10 +21,7 @@ internal sealed class DatabaseSnapshot : IDisposable
     private bool _isTableWalked;
     private bool _isAbandoned;
 
-    /// <summary>
-    /// Begins a snapshot of the current state of <paramref name="contents"/>. Each running snapshot needs one bit in every entry, and one of these bits must be
-    /// unused.
-    /// </summary>
+    /// <summary>Begins a snapshot of the current state of <paramref name="contents"/>. Every key has a few "visited" bits, one per running snapshot, so one of those bits must be free.</summary>
     /// <param name="index">The database's number at the start of the snapshot.</param>
     /// <param name="contents">The database's keys and values.</param>
     /// <param name="inParts">Whether the snapshot visits large values incrementally instead of in one piece.</param>
@@ -62,16 +53,16 @@ internal sealed class DatabaseSnapshot : IDisposable
     /// <summary>Whether the snapshot is in the middle of a large value, which it must finish before it visits any other key.</summary>
     public bool IsInsideValue => _walk != null;
 
-    /// <summary>Whether saved copies of changed entries, or large values, are waiting to be visited.</summary>
+    /// <summary>Whether the snapshot has queued work: copies of keys that were saved before the keys changed, or large values that it has not finished iterating.</summary>
     public bool HasKept => _kept.Count > 0 || _walks.Count > 0 || _walk != null;
 
-    /// <summary>Whether the snapshot is complete and needs no more copies.</summary>
+    /// <summary>Whether the snapshot has visited all keys, so that keys no longer need to be copied for it before they change.</summary>
     public bool IsDone { get; private set; }
 
     /// <summary>Bytes of native memory that the saved copies take.</summary>
     public long KeptBytes => _heap.UsedBytes;
 
-    /// <summary>Saves an entry for the snapshot before the entry changes. The caller updates the entry's visited mark.</summary>
+    /// <summary>Saves a key's current value for the snapshot before the key is changed. The caller must mark the key as visited by the snapshot.</summary>
     public void Keep(EntryBlock entry, KeyHasher hasher)
     {
         if (IsWalkedInParts(entry))
@@ -98,7 +89,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         }
     }
 
-    /// <summary>Advances the snapshot by one saved copy of a changed key, or by one part of a large value. <see cref="HasKept"/> must be true.</summary>
+    /// <summary>Passes the snapshot's visitor one copy of a key that was saved before the key changed, or else the next part of a large value. <see cref="HasKept"/> must be true.</summary>
     public void VisitKept<TState>(ref TState state, SnapshotVisitor<TState> visit, SnapshotPartVisitor<TState>? visitPart)
     {
         if (_walk == null && _kept.Count > 0)
@@ -151,7 +142,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         _walks.Enqueue(walk);
     }
 
-    /// <summary>Marks the elements of a value as visited, after the snapshot has taken the value as a whole.</summary>
+    /// <summary>Marks all elements of a collection as visited by the snapshot, after the snapshot has saved the whole collection at once.</summary>
     private void MarkElements(EntryBlock entry)
     {
         if (entry.IsStructured && ValueTypes.HasParts(entry.Type))
@@ -178,7 +169,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         EndIfDone();
     }
 
-    /// <summary>Releases the snapshot's mark bit for reuse once every entry and every element has been visited.</summary>
+    /// <summary>Ends the snapshot if it has visited every key and element, and frees its per-entry "visited" bit for use by another snapshot.</summary>
     private void EndIfDone()
     {
         if (IsDone || !_isTableWalked || _walk != null || _walks.Count > 0)

@@ -48,7 +48,7 @@ public static class MurmurHash
         return hash ^ (hash >> 15);
     }
 
-    /// <summary>One to seven bytes as a little-endian number. The reads overlap, which saves a loop.</summary>
+    /// <summary>Reads the last one to seven bytes of the hash input as a little-endian number, using overlapping reads instead of a loop.</summary>
     private static ulong Tail(ReadOnlySpan<byte> data)
     {
         var length = data.Length;

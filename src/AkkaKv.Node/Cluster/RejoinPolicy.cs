@@ -3,15 +3,13 @@ namespace AkkaKv.Node.Cluster;
 /// <summary>Decides whether a node leaves its cluster and rejoins, when another node answers that it is not a member of that node's cluster.</summary>
 internal static class RejoinPolicy
 {
-    /// <summary>
-    /// How many consecutive "not a member" answers (one per second) a node needs before it rejoins, because news of its join may still be spreading.
-    /// </summary>
+    /// <summary>How many consecutive "not a member" answers (one per second) a node must get before it leaves the cluster and rejoins. One is not enough, because other members may not have heard of its join yet.</summary>
     private const int AnswersMin = 3;
 
-    /// <summary>How many consecutive "not a member" answers a node needs before it rejoins, when the other node may be about to rejoin instead.</summary>
+    /// <summary>How many consecutive "not a member" answers a node must get before it leaves its cluster to join the other node's, when the other node may be about to switch clusters instead.</summary>
     private const int AnswersInDoubt = 10;
 
-    /// <summary>How many "not a member" answers a node needs while its own join may not have reached every member. Gossip is slow on a busy machine.</summary>
+    /// <summary>How many "not a member" answers a newly joined node must get before it concludes that it was removed. The number is high because not every member may have heard of the join yet, and gossip is slow on a busy machine.</summary>
     private const int AnswersWhileJoining = 30;
 
     /// <summary>
@@ -22,10 +20,7 @@ internal static class RejoinPolicy
     /// <param name="isUp">Whether every member has seen this node join.</param>
     public static bool WasRemoved(int answers, bool isUp) => answers >= (isUp ? AnswersMin : AnswersWhileJoining);
 
-    /// <summary>
-    /// Whether a removed node accepts its removal and rejoins. If not, it removes the other node instead: a side with few sentinels must not force the others
-    /// to restart.
-    /// </summary>
+    /// <summary>Whether a node that was removed from the cluster accepts the removal and rejoins. If not, it removes the node that reported the removal, because a partition with few sentinels must not force the rest of the cluster to restart.</summary>
     /// <param name="own">The cluster as this node still sees it.</param>
     /// <param name="other">The cluster that removed this node.</param>
     public static bool AcceptsRemoval(ClusterRank own, ClusterRank other) => 2 * other.SentinelCount >= own.SentinelCount;
@@ -36,13 +31,13 @@ internal static class RejoinPolicy
     /// <param name="other">The other node's answer, which describes the other cluster.</param>
     public static bool JoinsOtherCluster(int answers, ClusterRank own, OtherClusterNotice other)
     {
-        // A node of an earlier version sends no rank, and joins another cluster only when it is alone.
+        // The other node runs an earlier version, which sends no cluster rank to compare. In that case this node joins the other cluster only if it is the sole member of its own.
         if (other.Rank is not { } rank)
         {
             return own.MemberCount == 1 && answers >= (other.MemberCount > 1 ? AnswersMin : AnswersInDoubt);
         }
 
-        // A node that has not noticed its removal yet still includes all sentinels in its cluster's rank.
+        // Require more "not a member" answers before switching clusters, unless this node is alone or its cluster has fewer sentinels. A node that was removed and has not noticed yet still counts all sentinels as members of its cluster.
         return own.IsBelow(rank) && answers >= (own.SentinelCount < rank.SentinelCount || own.MemberCount == 1 ? AnswersMin : AnswersInDoubt);
     }
 }

@@ -8,20 +8,13 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>
-/// Implements CHECKPOINT. A backup sends each master CHECKPOINT MARK, which notes its replication position and holds back the replies to later writes, and
-/// commits once all masters have answered. If no hold timed out, no write after any noted position was acknowledged before the last position was noted, so the
-/// positions form one consistent instant. Used only inside the keyspace actor.
-/// </summary>
+/// <summary>Implements CHECKPOINT. A backup sends each master CHECKPOINT MARK, which makes the master note its replication position and hold back its replies to later writes. The backup commits the checkpoint once all masters have answered. Unless a master's hold timed out, no later write was acknowledged until every master had noted its position, so the positions form a consistent state of the cluster. Used only inside the keyspace actor.</summary>
 /// <remarks>
 /// A checkpoint delays only replies, in the <see cref="CommitGate"/>, not commands. It does not affect pauses, expiry, eviction or replication.
 /// </remarks>
 internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine engine, ReplicationController replication, CommitGate gate) : ICheckpoints
 {
-    /// <summary>
-    /// The margin by which a long timer can fire late. When a backup checkpoint's hold on replies is this close to its timeout, the remaining time is measured
-    /// in one-millisecond steps.
-    /// </summary>
+    /// <summary>How late a long timer may fire, in milliseconds. The timer that ends a backup checkpoint's hold on replies is set this much early, and the remaining time is waited out one millisecond at a time.</summary>
     private const long TimerSlackMs = 4;
 
     private readonly Dictionary<long, OpenCheckpointMark> _marks = [];
@@ -77,7 +70,7 @@ internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine e
             return;
         }
 
-        // A slot that moved away since CHECKPOINT MARK may have been written on a shard whose replies were not held.
+        // Report the checkpoint as inconsistent if this master's slots have changed since CHECKPOINT MARK: a slot that moved away may have been written on a shard that was not holding back its replies.
         session.Reply.Integer(hasLasted && mark.Slots == ListServedSlots() ? 1 : 0);
         (session.Host as ClientConnection)?.NextReply = ReplyWaitCondition.AsWrite;
     }

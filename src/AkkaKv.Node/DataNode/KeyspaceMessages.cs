@@ -29,14 +29,12 @@ internal sealed record PrepareStop(bool IsForced, bool IsInterrupt = false)
 internal sealed record PrepareStopResult(string? Unsaved);
 
 /// <summary>Asks the node to give up its shard assignment. Answered with a <see cref="ReleaseAssignmentResult"/>.</summary>
-/// <param name="IsByOperator">
-/// Whether an operator requested the release of the shard assignment. Otherwise a sentinel did, which may not know yet that the shard has received slots.
-/// </param>
+/// <param name="IsByOperator">True if an operator asked the node to give up its shard assignment. False if a sentinel asked, which may not know yet that the shard has received slots.</param>
 /// <param name="Master">The master that no longer needs this replica. It is set only in a shard without a write quorum.</param>
 internal sealed record ReleaseAssignment(bool IsByOperator, ShardNode? Master = null);
 
 /// <summary>The answer to <see cref="ReleaseAssignment"/>.</summary>
-/// <param name="IsDone">Whether the assignment was given up: the node holds no data that others need, and accepts no more.</param>
+/// <param name="IsDone">Whether the node has given up its shard assignment. If so, it holds no data that other nodes need, and accepts no new data.</param>
 internal sealed record ReleaseAssignmentResult(bool IsDone);
 
 /// <summary>Triggers the keyspace's periodic work, <c>hz</c> times a second.</summary>

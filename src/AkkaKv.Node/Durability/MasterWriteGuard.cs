@@ -59,7 +59,7 @@ internal sealed class MasterWriteGuard(WriteFence? fence, ShardQuorum quorum, Fu
         engine().Pause.AwaitsLease = right == MasterWritePermission.Awaited;
     }
 
-    /// <summary>Whether the right to write has changed since the last call.</summary>
+    /// <summary>Whether the master's permission to write has changed since the last call.</summary>
     public bool TakeChange()
     {
         var hasChanged = _hasChanged;
@@ -67,7 +67,7 @@ internal sealed class MasterWriteGuard(WriteFence? fence, ShardQuorum quorum, Fu
         return hasChanged;
     }
 
-    /// <summary>With a quorum, reads need the lease too, and writes need a majority of the members to be present.</summary>
+    /// <summary>Tells the command engine whether it may serve requests in a shard with a quorum. In such a shard, reads also need the master's lease, and writes need a majority of the quorum members to be connected.</summary>
     private void ShowQuorum(WriteFence lease, MasterWritePermission right, bool isReplica)
     {
         var access = engine().Shard;

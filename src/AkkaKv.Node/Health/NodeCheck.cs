@@ -67,7 +67,7 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
 
     private HealthFinding? FindBadReplication()
     {
-        // Replicas cannot follow a master that does not serve, and the master's problem is reported already.
+        // Report no replication problem if the master is not serving: its replicas cannot replicate it then, and the master's own problem is already reported.
         if (node.IsMaster || shard.Master.State != ProcessState.Ok || shard.Master.Info["quorum_serving"] == "0")
         {
             return null;
@@ -127,7 +127,7 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
             return Describe("quorum.json", stopsWrites: true, retry: null);
         }
 
-        // Whether a failed save stops writes depends on settings that INFO does not show.
+        // INFO does not show the settings that decide whether a failed save stops writes, so infer it from whether MISCONF errors have occurred.
         if (Info["rdb_last_bgsave_status"] == "err")
         {
             return Describe("RDB file", stopsWrites: Info["errorstat_MISCONF"].Length > 0, Cli("bgsave"));
@@ -170,9 +170,7 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
         };
     }
 
-    /// <summary>
-    /// A replica ignores its memory limit until it is promoted. If it has the same limit as its master, the problem is already reported for the master.
-    /// </summary>
+    /// <summary>Reports a replica that holds more than its memory limit, which it ignores until it is promoted. Nothing is reported unless the master's limit is higher, because otherwise the master's own check reports the problem.</summary>
     private HealthFinding? FindSmallReplica(double limit) =>
         (shard.HasQuorum ? shard.IsMember(node) : node.Seen.IsPromotable) && shard.Master.Info.Integer("maxmemory") is { } ofMaster
             && (ofMaster == 0 || ofMaster > limit)

@@ -8,7 +8,7 @@ public sealed record NodeStopResult
     /// <summary>The new shard assignment with which the node must restart.</summary>
     public AssignmentChange? AssignmentChange { get; init; }
 
-    /// <summary>The manually created cluster that the node was added to; the node must restart.</summary>
+    /// <summary>Set if the node must restart because it was added to a manually created cluster; identifies that cluster.</summary>
     public ClusterMembership? Membership { get; init; }
 
     /// <summary>Why data were lost when the node stopped; null if none were.</summary>

@@ -3,7 +3,7 @@ namespace AkkaKv.Node.Moves;
 /// <summary>The stages of a slot move at its source, in the order in which they are reached. <see cref="ExportState"/> has the transitions.</summary>
 internal enum ExportStage
 {
-    /// <summary>The slot move waits until its source master serves.</summary>
+    /// <summary>The slot move waits until the source shard's master is able to serve clients.</summary>
     Starting,
 
     /// <summary>The source asks the sentinels to record the slot move in the slot map.</summary>
@@ -15,7 +15,7 @@ internal enum ExportStage
     /// <summary>The slot move's target removes keys left by an earlier attempt.</summary>
     Clearing,
 
-    /// <summary>The source asks the slot move's target whether it serves, and how much free memory it has.</summary>
+    /// <summary>The source asks the slot move's target whether it is able to serve clients, and how much free memory it has.</summary>
     Checking,
 
     /// <summary>The source measures the size of the moving slots, because the target has no room for all of the source's data.</summary>

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Placement;
 /// <param name="Assignment">The shard assignment that the operator has chosen.</param>
 internal sealed record OperatorAssignment(ShardAssignmentNotice Assignment);
 
-/// <summary>A sentinel's shard assignment that has passed the cluster id check.</summary>
+/// <summary>A shard assignment from a sentinel that has been verified, by its cluster id, to belong to this node's cluster.</summary>
 /// <param name="Assignment">The shard assignment that the sentinel has sent.</param>
 internal sealed record VerifiedAssignment(ShardAssignmentNotice Assignment);
 

@@ -10,7 +10,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <param name="context">The data node's services that replication uses.</param>
 /// <param name="history">The node's replication history, to which the executed commands are appended.</param>
 /// <param name="quorum">Receives the commands in the replication stream with which a master announces its epoch and quorum members.</param>
-/// <param name="offsets">Receives the master's requests for a confirmation.</param>
+/// <param name="offsets">Is notified when the master asks this replica to confirm its replication offset (REPLCONF GETACK).</param>
 /// <param name="giveUp">Closes the connection to the master, for the given reason.</param>
 internal sealed class MasterSession(
     ReplicationContext context, ReplicationHistory history, ShardQuorum quorum, ConfirmableOffsets offsets, Action<string> giveUp) : ISessionHost
@@ -29,7 +29,7 @@ internal sealed class MasterSession(
     /// <summary>The database that the master's stream has selected.</summary>
     public int Database => _session?.DatabaseIndex ?? _lastDatabase;
 
-    /// <summary>Whether the master's snapshot has shown it to be a Redis 8; applies from the next <see cref="Renew"/>.</summary>
+    /// <summary>Whether the master is Redis 8, as detected from its snapshot. A change takes effect at the next <see cref="Renew"/>.</summary>
     public bool IsFromRedis8 { get; set; }
 
     /// <inheritdoc/>
@@ -45,7 +45,7 @@ internal sealed class MasterSession(
         }
     }
 
-    /// <summary>Begins a new session for the master's stream. An open transaction is dropped: the master sends it again.</summary>
+    /// <summary>Starts a new session for executing the master's replication stream. An unfinished transaction is dropped, because the master will send it again.</summary>
     public void Renew(string address, int database, long nowMs)
     {
         End();
@@ -57,10 +57,7 @@ internal sealed class MasterSession(
         _session.DatabaseIndex = database;
     }
 
-    /// <summary>
-    /// Ends the session of the master's stream, if any. The selected database is remembered, because a promotion can be undone, and the stream then continues
-    /// without a SELECT.
-    /// </summary>
+    /// <summary>Ends the session that executes the master's replication stream, if there is one. The selected database is remembered, because if this node's promotion is undone, the master's stream continues without a new SELECT.</summary>
     public void End()
     {
         _lastDatabase = Database;
@@ -73,10 +70,7 @@ internal sealed class MasterSession(
         _session = null;
     }
 
-    /// <summary>
-    /// Executes commands of the stream, and then appends each to this node's own stream. A transaction is appended as a whole, so that the offset never lies
-    /// inside one. Returns false if the link cannot continue.
-    /// </summary>
+    /// <summary>Executes commands from the master's replication stream, and appends each to this node's own replication stream. A transaction is appended as a whole, so that the replication offset never falls inside a transaction. Returns false if the link to the master must be closed.</summary>
     public bool Apply(MasterCommandBatch commands, long nowMs)
     {
         if (_session is not { } session)
@@ -137,7 +131,7 @@ internal sealed class MasterSession(
 
     void ISessionHost.OutputReady()
     {
-        // Replies to the master are discarded.
+        // A replica does not reply to its master's commands, so discard the output.
         _session?.Output.Clear();
     }
 

@@ -31,7 +31,7 @@ internal abstract class ReplicaKeyspaceWork(AttachedReplicas replicas) : IKeyspa
         public override void Execute(KeyspaceWorkContext turn) => Replicas.BeginInDialect(feed, dialect, request);
     }
 
-    /// <summary>Reports the offset at which a replica's stream has ended, before a command that the replica would not understand.</summary>
+    /// <summary>Reports the offset at which sending to a replica stopped because the replica would not understand the next command.</summary>
     internal sealed class UnsupportedCommandFound(AttachedReplicas replicas, SharedReplicaLinkState feed, IncompatibleKey obstacle, long offset)
         : ReplicaKeyspaceWork(replicas)
     {

@@ -28,7 +28,7 @@ internal sealed class RdbFileLoad : IDataLoad
     /// <param name="store">The empty store to load into.</param>
     /// <param name="use">Converts the file's LRU or LFU data into access clocks.</param>
     /// <param name="verifyChecksum">Whether a wrong checksum is an error.</param>
-    /// <param name="dropExpired">Whether expired keys are skipped, as masters do. They are loaded anyway if the file has a replication history.</param>
+    /// <param name="dropExpired">Whether to skip expired keys, as a master does. Expired keys are still loaded if the file records a replication id and offset.</param>
     public RdbFileLoad(Machine machine, RdbFile file, Store store, IAccessClockConverter use, bool verifyChecksum, bool dropExpired)
     {
         (_disk, _path, _startedAtMs) = (machine.Disk, file.FilePath, machine.Clock.UnixMs());
@@ -55,7 +55,7 @@ internal sealed class RdbFileLoad : IDataLoad
     /// <inheritdoc/>
     public IndexDefinitionSet Indexes { get; private set; } = IndexDefinitionSet.Empty;
 
-    /// <summary>The modules whose data were skipped.</summary>
+    /// <summary>The names of the Redis modules whose data in the RDB file were not loaded.</summary>
     public IReadOnlyList<string> SkippedModules => _loader.SkippedModules;
 
     /// <summary>The replication history that the data belong to, if the file says so.</summary>

@@ -17,7 +17,7 @@ internal sealed class SnapshotBeforeFlush(Machine machine, ILog log)
 
     private long _keptAtMs = machine.Clock.MonotonicMs;
 
-    /// <summary>Links the RDB file under the additional name. A failure is logged and does not stop the flush.</summary>
+    /// <summary>Preserves the RDB file before a flush by creating a hard link to it named before-flush-…. A failure is logged and does not stop the flush.</summary>
     public void Keep(string rdbPath)
     {
         var disk = machine.Disk;
@@ -44,7 +44,7 @@ internal sealed class SnapshotBeforeFlush(Machine machine, ILog log)
 
             disk.Move(temporary, path, overwrite: true);
 
-            // A rename does nothing if both names are links to one file.
+            // The temporary name may still exist, because a rename does nothing if both names are hard links to the same file.
             disk.Delete(temporary);
             _keptAtMs = machine.Clock.MonotonicMs;
             log.Info("The last snapshot from before the flush is kept as {0}. Delete it when it is no longer needed.", path);

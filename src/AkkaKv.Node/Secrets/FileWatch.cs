@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Secrets;
 /// </summary>
 public sealed class FileWatch : IDisposable
 {
-    /// <summary>Rejected contents are retried after this many polls, because the cause may be temporary, such as a certificate that is not valid yet.</summary>
+    /// <summary>File contents that could not be applied are tried again after this many polls, because the cause may be temporary, such as a certificate that is not valid yet.</summary>
     private const int PollsPerRetry = 5;
 
     private readonly string _what;
@@ -49,7 +49,7 @@ public sealed class FileWatch : IDisposable
         }
         catch (Exception e)
         {
-            // Bad file contents must never end a running process.
+            // Catch every exception, because invalid contents in a watched file must never crash the process.
             Report(e.Message);
         }
     }

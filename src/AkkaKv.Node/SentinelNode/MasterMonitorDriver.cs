@@ -5,10 +5,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>
-/// Steps a <see cref="MasterMonitor"/> and performs its effects in order. When its state must be durable first, later effects wait until the sentinel has
-/// written it.
-/// </summary>
+/// <summary>Feeds inputs to a <see cref="MasterMonitor"/> and performs the resulting effects in order. When the monitor asks for its state to be saved, later effects wait until the sentinel has written that state to disk.</summary>
 /// <param name="monitor">The state machine that monitors one master.</param>
 /// <param name="links">The monitor's connections to data nodes.</param>
 /// <param name="sentinel">The sentinel's mailbox, which saves the monitor's state and carries messages to peers, nodes and clients.</param>
@@ -18,10 +15,7 @@ namespace AkkaKv.Node.SentinelNode;
 internal sealed class MasterMonitorDriver(
     MasterMonitor monitor, MonitorLinks links, IMailbox sentinel, Func<long> slotMap, IActorWorkScheduler turns, IClock clock)
 {
-    /// <summary>
-    /// How long all of a monitor's effects wait for the disk. After that, the effects that reveal no unsaved state go ahead: a full disk must not make a master
-    /// look dead or end its lease.
-    /// </summary>
+    /// <summary>How long all effects of a master's monitor wait for the sentinel's state to be saved. After this time, effects that reveal no unsaved state are performed anyway, because a full disk must not make a master look dead or end its lease.</summary>
     private const long DiskWaitMaxMs = 100;
 
     private readonly SentinelOutbox _outbox = new();
@@ -78,7 +72,7 @@ internal sealed class MasterMonitorDriver(
         Perform();
     }
 
-    /// <summary>Handles a failed save. A client that made a change gets an error now, instead of waiting while the disk is full. Votes are withheld.</summary>
+    /// <summary>Handles a failure to save the sentinel's state. A client whose command changed the state gets an error now, instead of waiting while the disk is full. Replies that would reveal an unsaved vote stay queued.</summary>
     public void OnNotPersisted(StateNotPersisted failed)
     {
         if (_awaitedTicket == 0)
@@ -113,7 +107,7 @@ internal sealed class MasterMonitorDriver(
         if (!_isDiskLate && _awaitedTicket != 0 && clock.SentinelMs() - _awaitedSince >= DiskWaitMaxMs)
         {
             _isDiskLate = true;
-            // Queued effects go first, because a PING is refused before AUTH.
+            // Process already queued effects before new ones, so that a new PING cannot overtake a queued AUTH and be refused.
             for (var count = _todo.Count; count > 0; count--)
             {
                 PerformOrKeep(_todo.Dequeue());
@@ -139,7 +133,7 @@ internal sealed class MasterMonitorDriver(
         }
     }
 
-    /// <summary>Whether an effect may run before the monitor's latest decisions are saved, because it reveals nothing that a restart could lose.</summary>
+    /// <summary>Whether an effect of the master's monitor may be performed before the sentinel's state is saved. That is safe if the effect reveals no decision that a restart could lose.</summary>
     private bool IsSafeBeforeSave(object effect) => effect switch
     {
         OpenLink or CloseLink => true,
@@ -149,7 +143,7 @@ internal sealed class MasterMonitorDriver(
         _ => false,
     };
 
-    /// <summary>A quorum epoch is granted only once, so a new one must be saved first, even for the current lease holder.</summary>
+    /// <summary>Whether a lease grant only renews the previous one, for the same master process and epoch. Each epoch may be granted only once, so a grant for a new epoch must be saved before it is sent, even to the current lease holder.</summary>
     private bool IsRenewal(LeaseGrant grant) =>
         _lastGrant is { } last && (grant.RunId, grant.Epoch, grant.IsEstablished) == (last.RunId, last.Epoch, last.IsEstablished);
 
@@ -187,16 +181,13 @@ internal sealed class MasterMonitorDriver(
                 sentinel.Post(answer.Answered);
                 break;
             default:
-                // Forward messages to peers, events, announcements and replies to the sentinel, which knows their receivers.
+                // Pass all other effects (messages for peers, events, announcements and replies) to the sentinel actor, which knows their recipients.
                 sentinel.Post(effect);
                 break;
         }
     }
 
-    /// <summary>
-    /// Each state replaces the previous one, so all queued states share one write. The effects between them then run after a newer state is durable, as if the
-    /// network had delayed them.
-    /// </summary>
+    /// <summary>Removes all queued requests to save the monitor's state and returns the newest, since one write of the newest state covers them all. Effects queued between those requests then run after a newer state is durable, which is no different from a network delay.</summary>
     private PersistMasterState TakeNewest(PersistMasterState newest)
     {
         for (var count = _todo.Count; count > 0; count--)
@@ -236,7 +227,7 @@ internal sealed class MasterMonitorDriver(
         Step(MonitorTimerElapsed.Instance);
     }
 
-    /// <summary>A reply that is queued behind the effects of its command.</summary>
+    /// <summary>A reply to a client's command, queued so that it is sent only after the command's other effects have been performed.</summary>
     /// <param name="Answered">The monitor's reply to a client's command.</param>
     /// <param name="IsChange">Whether the command changed state that must be saved.</param>
     /// <param name="IsVote">Whether the reply may reveal this sentinel's vote, which must be durable before it is revealed.</param>

@@ -19,7 +19,7 @@ internal sealed class SentinelShards
     private readonly IActorWorkScheduler _turns;
     private readonly IClock _clock;
 
-    /// <summary>Nodes are assigned to shards only if the settings do not declare the shards.</summary>
+    /// <summary>Creates the components of a sentinel that manage shards. The component that assigns nodes to shards is created only if the settings do not declare the shards.</summary>
     public SentinelShards(NodeSettings settings, SentinelProfile profile, WatchedMasters masters, SentinelSlots slots, IClusterLinks links,
         IActorWorkScheduler turns, IClock clock, ILog log)
     {
@@ -32,7 +32,7 @@ internal sealed class SentinelShards
         _growth = new ClusterGrowth(settings, profile, masters, _assignments, log);
     }
 
-    /// <summary>The slot map and the shards.</summary>
+    /// <summary>The sentinel's component that maintains the slot map and its view of the shards.</summary>
     public SentinelSlots Slots { get; }
 
     /// <summary>The data nodes that have no shard.</summary>

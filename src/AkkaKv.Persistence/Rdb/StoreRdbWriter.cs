@@ -9,7 +9,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// </summary>
 public sealed class StoreRdbWriter
 {
-    // The limit on snapshot steps per slice. Empty buckets cost time too, so a slice without any output must also end.
+    // The maximum number of snapshot iteration steps in one call that writes part of the RDB. Scanning empty hash table buckets takes time too, so a call must end even if it produces no output.
     private const int StepsPerSlice = 1024;
 
     private readonly StoreSnapshot _snapshot;
@@ -28,7 +28,7 @@ public sealed class StoreRdbWriter
     /// The snapshot to write. From now on only this RDB writer may read keys from it, but the snapshot's owner still disposes of it.
     /// </param>
     /// <param name="output">The buffer that receives the RDB.</param>
-    /// <param name="preamble">The RDB's fields about the server.</param>
+    /// <param name="preamble">The information about the server that is written to the RDB before the keys.</param>
     /// <param name="format">The RDB format options; by default those for a replica.</param>
     public StoreRdbWriter(StoreSnapshot snapshot, IBufferWriter<byte> output, RdbPreamble preamble, RdbFormat? format = null)
     {
@@ -62,10 +62,7 @@ public sealed class StoreRdbWriter
     /// <summary>The number of RDB bytes written so far.</summary>
     public long Written => _writer.Written;
 
-    /// <summary>
-    /// Writes until at least <paramref name="bytes"/> more bytes are in the buffer, about a thousand snapshot steps are done, or the RDB is finished. Returns
-    /// <see cref="IsFinished"/>. A value is written whole, unless the snapshot splits it into parts.
-    /// </summary>
+    /// <summary>Writes the next portion of the RDB, and returns <see cref="IsFinished"/>. It stops when at least <paramref name="bytes"/> more bytes are in the buffer, after about a thousand steps of the snapshot's iteration, or at the end of the RDB. A value is written whole, unless the snapshot splits it into parts.</summary>
     public bool Continue(long bytes)
     {
         var enough = _writer.Written + bytes;
@@ -87,7 +84,7 @@ public sealed class StoreRdbWriter
         return IsFinished;
     }
 
-    /// <summary>Whether a value with this feature was written.</summary>
+    /// <summary>Whether the RDB written so far contains a value that uses the given feature, which some server versions cannot load.</summary>
     internal bool HasWritten(ValueFeature feature)
     {
         foreach (var key in _newerKeys)

@@ -24,7 +24,7 @@ internal sealed class ClientLimits(RoutedClient client)
     /// <summary>When this many bytes of replies wait for a client, reading from its dedicated connections is paused.</summary>
     private const long PauseBytes = 1024 * 1024;
 
-    /// <summary>Memory counts towards the router's total in steps of this size, so small clients never touch the shared counter.</summary>
+    /// <summary>A client's memory is added to the router's total in multiples of this size, so clients that use less never touch the shared counter.</summary>
     private const long CountedStep = 64 * 1024;
 
     private OutputLimitGuard _output;
@@ -42,7 +42,7 @@ internal sealed class ClientLimits(RoutedClient client)
 
     private RouterLoop Loop => client.Loop;
 
-    /// <summary>Disconnects the client of a router loop that uses the most memory.</summary>
+    /// <summary>Of all clients of one router event loop, disconnects the client that uses the most memory.</summary>
     public static void CloseLargest(RouterLoop loop)
     {
         if (loop.Clients.MaxBy(client => client.Limits._countedBytes) is { Limits._countedBytes: > 0 } largest)

@@ -8,7 +8,7 @@ namespace AkkaKv.Routing.Forwarding;
 /// <summary>Receives the masters' replies and push messages for one client, and writes them in the order of its requests.</summary>
 internal sealed class ReplyHandler(RoutedClient client)
 {
-    /// <summary>Up to this size a reply is passed on only when it is whole, so that a lost connection does not cut it off.</summary>
+    /// <summary>A reply up to this size is forwarded to the client only once it has fully arrived, so that losing the connection to the master cannot leave the client with a partial reply.</summary>
     private const int WholeReplyMax = 64 * 1024;
 
     /// <summary>The maximum size of a buffered reply in bytes, which must fit into one array.</summary>
@@ -62,9 +62,7 @@ internal sealed class ReplyHandler(RoutedClient client)
         }
     }
 
-    /// <summary>
-    /// Handles the replies to all requests of the group at the head of the queue. No reply is an error, or longer than <paramref name="longest"/>.
-    /// </summary>
+    /// <summary>Passes the client the replies to the group of pipelined requests at the head of its queue. The caller guarantees that no reply is an error or longer than <paramref name="longest"/>.</summary>
     public void OnGroupReplies(MasterConnection connection, Request group, ReadOnlySpan<byte> replies, int longest)
     {
         if (client.IsGone)
@@ -167,7 +165,7 @@ internal sealed class ReplyHandler(RoutedClient client)
         }
     }
 
-    /// <summary>Writes the replies that are next in order.</summary>
+    /// <summary>Sends the client the replies that are ready, in request order, stopping at the first unanswered request.</summary>
     public void Emit()
     {
         while (Queue.Head is { State: RequestState.Answered } head && !client.IsGone)
@@ -234,7 +232,7 @@ internal sealed class ReplyHandler(RoutedClient client)
             return;
         }
 
-        // After this error the router no longer knows the state of the client's connection at the master.
+        // The master sent an error in place of the real reply to a request that may have changed the connection's state. The router no longer knows that state, so it closes the connection and recovers.
         if (own is not null && RouterErrors.HidesReply(reply) && ConcernsConnection(request))
         {
             request.State = RequestState.Lost;
@@ -246,7 +244,7 @@ internal sealed class ReplyHandler(RoutedClient client)
 
         if (request.Blocks && client.IsLeaving && reply.StartsWith("-UNBLOCKED "u8))
         {
-            // The router itself has unblocked the request.
+            // The router itself sent the CLIENT UNBLOCK that caused this error, so the error is not passed on to the client.
             request.State = RequestState.Lost;
             client.Forwarder.NeedsRecovery = true;
             return;
@@ -257,7 +255,7 @@ internal sealed class ReplyHandler(RoutedClient client)
             OnExecuted(connection, request, request.IsStreaming ? int.MaxValue : reply.Length);
         }
 
-        // Recovery may still discard this reply and retry the request.
+        // Do not complete a transaction's request while the client's connection awaits recovery, which may still discard this reply and retry the request.
         if (client.Forwarder.NeedsRecovery && request.Transaction is not null)
         {
             request.State = RequestState.Syncing;

@@ -12,13 +12,13 @@ internal enum ConnectionState
     /// <summary>The router identifies itself and finds out whether the master trusts it.</summary>
     Greeting,
 
-    /// <summary>The router has sent the state that the connection needs, and waits for the replies.</summary>
+    /// <summary>The router has sent the commands that set up the connection's state, and is waiting for their replies.</summary>
     Introducing,
     Ready,
     Closed,
 }
 
-/// <summary>A connection to a master. It matches replies to requests, which are a client's or the router's own, and greets the master first.</summary>
+/// <summary>A router's connection to a master. It begins with a handshake, and then matches each reply to its request, which came from a client or from the router itself.</summary>
 internal abstract class MasterConnection(RoutedShard shard, MasterAddress address) : RouterEndpoint
 {
     private readonly AwaitedReplies _awaited = new();
@@ -37,7 +37,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     public IRouterSocket? Socket { get; private set; }
 
-    /// <summary>The master's run id if it trusts this router; null for Redis, earlier releases and routers without the secret.</summary>
+    /// <summary>The master's run id if the master trusts this router. Null if the master is Redis or an earlier release, or if this router lacks the cluster's secret.</summary>
     public string? RunId { get; private set; }
 
     public bool IsTrusted => RunId is not null;
@@ -73,7 +73,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>The client id that the master is to give this connection.</summary>
     protected abstract long Id { get; }
 
-    /// <summary>The client's address, the router's, and the client's age in ms. Empty addresses mark a shared connection.</summary>
+    /// <summary>The arguments that describe the client to the master: the client's address, the router's address, and the age of the client's connection in ms. Empty addresses mean that many clients share this connection.</summary>
     protected virtual string[] Origin => ["", "", "0"];
 
     protected virtual bool OffersProof => !shard.RejectsProof;
@@ -85,7 +85,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         Loop.Host.Connect(address, this, beside);
     }
 
-    /// <summary>Registers a client request that has been written to <see cref="Output"/>, so that its reply is awaited.</summary>
+    /// <summary>Registers a client request that has been written to <see cref="Output"/>, so that the master's reply can be matched to it.</summary>
     public void Await(Request request)
     {
         _awaited.Enqueue(new AwaitedReply(request, null, 0));
@@ -226,7 +226,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     {
     }
 
-    /// <summary>Sends the master the connection state that later requests need. The connection is ready when all of that is answered.</summary>
+    /// <summary>Sends the master the commands that set up the connection's state for later requests. The connection is ready once all of these commands have been answered.</summary>
     protected abstract void Introduce();
 
     protected virtual void OnTrusted(bool wasDismissed, bool isReplica)
@@ -240,13 +240,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>Whether a value that begins with this byte may be a push message rather than a reply.</summary>
     protected virtual bool MayBePush(byte type) => false;
 
-    /// <summary>Returns true if the complete value is a push message, and has been handled.</summary>
+    /// <summary>Handles a complete RESP frame if it is a push message. Returns whether it was one.</summary>
     protected virtual bool TryTakePush(ReadOnlySpan<byte> frame) => false;
 
-    /// <summary>
-    /// Answers a group of pipelined requests from the received bytes. Returns false, and consumes nothing, unless the group is the next to be answered and all
-    /// its replies have arrived without an error.
-    /// </summary>
+    /// <summary>Passes the master's replies for a group of pipelined requests to the client in one piece. Returns false and consumes no bytes unless the group is first in the client's queue and all its replies have arrived without an error.</summary>
     private bool TryAnswerGroup(Request group, ReadOnlySpan<byte> bytes, ref int position)
     {
         var client = group.Lane!.Client;
@@ -379,17 +376,14 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
                 return;
             }
 
-            // The connection's state is sent without waiting for the reply to the router's proof of the secret. If the proof fails, those requests fail too,
-            // and the connection is closed.
+            // Send the commands that set up the connection without waiting for the reply to the router's authentication. If authentication fails, those commands fail too, and the connection is closed.
             Ask(trust.View, OnProofAnswered);
         }
 
         BeginIntroduction();
     }
 
-    /// <summary>
-    /// During a secret rotation, the connection's state is sent only after this reply, so that the same connection can retry with the previous secret.
-    /// </summary>
+    /// <summary>Handles the master's reply to the router's first authentication attempt during a rotation of the cluster secret. The commands that set up the connection are sent only after this reply, so that the same connection can first retry with the previous secret.</summary>
     private void OnFirstProofAnswered(RespValue reply, string previous)
     {
         if (reply.IsError && reply.Text.StartsWith("WRONGPASS", StringComparison.Ordinal))

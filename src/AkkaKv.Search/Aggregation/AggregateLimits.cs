@@ -1,18 +1,18 @@
 namespace AkkaKv.Search.Aggregation;
 
-/// <summary>The limits of FT.AGGREGATE beside those of its expressions.</summary>
+/// <summary>The size limits of FT.AGGREGATE, other than the limits on its expressions.</summary>
 internal static class AggregateLimits
 {
     /// <summary>The memory limit for one query's rows, groups and reducers. It also limits the query's reply, and one shard's partial result.</summary>
     public const long QueryBytesMax = 256 * 1024 * 1024;
 
-    /// <summary>The maximum size of one row, which is copied in one step.</summary>
+    /// <summary>The maximum size of one FT.AGGREGATE row in bytes. It is limited because a row is copied without yielding to other clients.</summary>
     public const int RowBytesMax = 64 * 1024 * 1024;
 
     /// <summary>The maximum number of arguments in all LOAD, APPLY, FILTER, GROUPBY, REDUCE, SORTBY and LIMIT clauses together.</summary>
     public const int PipelineWordsMax = 8192;
 
-    /// <summary>The maximum bytes of all pipeline arguments, limited because the request is parsed in one step.</summary>
+    /// <summary>The maximum total size in bytes of FT.AGGREGATE's pipeline arguments. It is limited because the request is parsed without yielding to other clients.</summary>
     public const int PipelineBytesMax = 1024 * 1024;
 
     /// <summary>The maximum size of a RANDOM_SAMPLE, as in Redis.</summary>

@@ -8,10 +8,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Expressions;
 
-/// <summary>
-/// FT.CREATE's FILTER. It runs for every write, so it copies values into a reused buffer, and not into arrays as <see
-/// cref="DocumentReader"/> does.
-/// </summary>
+/// <summary>Evaluates the FILTER expression of FT.CREATE, which decides whether a key is indexed. Because it runs on every write, it copies field values into a reused buffer instead of allocating arrays as <see cref="DocumentReader"/> does.</summary>
 internal sealed class DocumentFilter
 {
     /// <summary>How many different properties the expression may name.</summary>

@@ -36,7 +36,7 @@ internal sealed class DocumentSet
         return AddToPages(document);
     }
 
-    /// <summary>Enumerates all ids present at the start, and possibly some added later. The enumeration ends however many ids are added meanwhile.</summary>
+    /// <summary>Enumerates all document ids that were in the set when the enumeration began, and possibly some added later. The enumeration always terminates, even if ids keep being added.</summary>
     public IEnumerable<int> Members()
     {
         foreach (int member in _few?.ToArray() ?? InPages(_pages))

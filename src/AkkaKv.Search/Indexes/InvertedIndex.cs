@@ -5,7 +5,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>Maps terms, numbers and points to documents. It is kept in sync with the documents' records.</summary>
+/// <summary>A search index's inverted index, which maps terms, numbers and geographic coordinates to documents. It is kept in sync with the indexed data stored for each document.</summary>
 internal sealed class InvertedIndex(IndexDefinition definition, NativeHeap heap, KeyHasher hasher)
 {
     private readonly OrderedTree<NumberEntry>?[] _numbers =
@@ -18,10 +18,7 @@ internal sealed class InvertedIndex(IndexDefinition definition, NativeHeap heap,
     /// <summary>The sorted tree of a field's numeric values; null for a field with NOINDEX.</summary>
     public OrderedTree<NumberEntry>? NumbersOf(FieldDefinition field) => _numbers[field.Number];
 
-    /// <summary>
-    /// Updates the entries in which two records differ; either may be <c>default</c>. Removing a record allocates nothing, and works even if only some of its
-    /// entries exist.
-    /// </summary>
+    /// <summary>Updates the inverted index for a document whose indexed data changed from <c>before</c> to <c>after</c>; <c>default</c> means no data. Removing a document allocates nothing, and works even if it was only partly indexed.</summary>
     public void Replace(int document, DocumentRecord before, DocumentRecord after)
     {
         ReplaceTerms(document, before.Occurrences, after.Occurrences);

@@ -51,7 +51,7 @@ internal sealed class TermExpansion
         }
     }
 
-    /// <summary>Visits a batch of terms. Returns the term name to continue from, because term ids do not last beyond a step; null at the end.</summary>
+    /// <summary>Visits a batch of index terms. Returns the text of the term to continue from, or null at the end. A term id would not do, because ids may change while the query yields.</summary>
     private byte[]? VisitSome(TermIndex terms, byte[] from, QueryWorkMeter meter, Func<int, bool, bool> visit, out bool endsStep)
     {
         Span<int> batch = stackalloc int[BatchLength];

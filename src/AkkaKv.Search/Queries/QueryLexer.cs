@@ -4,7 +4,7 @@ using System.Text;
 namespace AkkaKv.Search.Queries;
 
 /// <summary>Splits a query into tokens. A copy continues independently, which is how the parser looks ahead.</summary>
-/// <remarks>As in Redis, punctuation without a meaning, such as the dot in <c>a.b</c>, only separates.</remarks>
+/// <remarks>As in Redis, punctuation that is not query syntax, such as the dot in <c>a.b</c>, only separates tokens.</remarks>
 internal struct QueryLexer(byte[] text, bool isDialect1)
 {
     private static readonly SearchValues<byte> Signs = SearchValues.Create("\"|(){}[]:;-~*%"u8);
@@ -51,7 +51,7 @@ internal struct QueryLexer(byte[] text, bool isDialect1)
                 return _last = token;
             }
 
-            // Ignored characters are limited too, because skipping one costs as much as reading a token.
+            // Limit the number of separator characters in a query too, because skipping one costs as much as reading a token.
             if (++_ignored > QueryLimits.PartsMax)
             {
                 throw new SearchException($"Query has more than {QueryLimits.PartsMax} separators at offset {_position}");
@@ -138,7 +138,7 @@ internal struct QueryLexer(byte[] text, bool isDialect1)
         return new QueryToken(kind, offset, text.AsMemory(textStart..textEnd));
     }
 
-    // Returns the end of the word at an offset. Like the scanners below, it returns the offset itself if no such token starts there.
+    // Returns the offset at which the word that begins at <c>start</c> ends, or <c>start</c> if no word begins there. The methods for the other token kinds follow the same convention.
     private readonly int WordEnd(int start)
     {
         int end = start;

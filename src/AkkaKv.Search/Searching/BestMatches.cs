@@ -10,7 +10,7 @@ internal readonly record struct SearchCandidate(ResultRow Row, Match Match, uint
 /// <summary>Keeps the best <paramref name="capacity"/> matches in result order, in a heap with the worst on top.</summary>
 internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.QueryMemoryReservation memory)
 {
-    // The memory of a row and its heap entry, excluding the key and the sort text.
+    // The estimated bytes of one search result row and its priority queue entry, excluding the document's key and the text by which it is sorted.
     private const int RowOverheadBytes = 200;
 
     private readonly PriorityQueue<(Match Match, uint Version), ResultRow> _heap =
@@ -18,7 +18,7 @@ internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.Q
 
     private long _bytes;
 
-    /// <summary>Whether a match of this rank belongs to the best so far.</summary>
+    /// <summary>Whether a search match with this sort key would be among the best matches found so far.</summary>
     public bool Admits(in ResultSortKey rank) =>
         _heap.Count < capacity || (_heap.TryPeek(out _, out ResultRow? last) && order.Compare(rank, last.Rank) < 0);
 
@@ -37,9 +37,7 @@ internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.Q
         _heap.Enqueue((match, version), ResultRow.CopyOf(rank));
     }
 
-    /// <summary>
-    /// Moves the kept matches, except the first <paramref name="skipped"/>, to <paramref name="target"/>, from which they pop in result order.
-    /// </summary>
+    /// <summary>Moves the best search matches to <paramref name="target"/>, leaving out the first <paramref name="skipped"/>. Popping the stack then yields the matches in result order.</summary>
     public IEnumerable<WorkStep> MoveTo(Stack<SearchCandidate> target, int skipped, QueryWorkMeter meter)
     {
         while (_heap.Count > skipped && _heap.TryDequeue(out (Match Match, uint Version) found, out ResultRow? row))

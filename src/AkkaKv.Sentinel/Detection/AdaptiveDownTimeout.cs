@@ -14,7 +14,7 @@ internal sealed class AdaptiveDownTimeout(MonitorState monitor)
     /// <summary>The down timeout is this multiple of the usual reply delay.</summary>
     private const int Factor = 3;
 
-    /// <summary>A delay counts as usual if it was reached in this many seconds of the last minute.</summary>
+    /// <summary>A reply delay counts as usual if at least this many of the last 60 seconds each had a delay that long.</summary>
     private const int SecondsNeeded = 3;
 
     private const int SecondsKept = 60;
@@ -22,7 +22,7 @@ internal sealed class AdaptiveDownTimeout(MonitorState monitor)
     private readonly long[] _worst = new long[SecondsKept];
     private long _second = monitor.Now / 1000;
 
-    /// <summary>The silence after which an instance is down, in milliseconds; never less than down-after-milliseconds.</summary>
+    /// <summary>How long an instance may stay silent before it counts as down, in milliseconds; never less than down-after-milliseconds.</summary>
     public long LimitMs => Math.Max(monitor.Settings.DownAfterMs, Math.Min(Factor * UsualMs, monitor.Timings.DownTimeoutMaxMs));
 
     /// <summary>The usual reply delay in milliseconds.</summary>
@@ -46,7 +46,7 @@ internal sealed class AdaptiveDownTimeout(MonitorState monitor)
         UpdateUsualDelay();
     }
 
-    /// <summary>Records a delay. Delays of several times the timeout are ignored: the sender was paused or partitioned, not slow.</summary>
+    /// <summary>Records how late a reply was. A delay of several times the down timeout is ignored, because the sender was then paused or partitioned, not merely slow.</summary>
     public void RecordDelay(long lateMs)
     {
         ref var worst = ref _worst[_second % SecondsKept];

@@ -12,13 +12,13 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
     private readonly FailoverBackOff _futile = new(monitor);
     private (long Epoch, long Until) _redisLeader;
 
-    /// <summary>The next time at which <see cref="IsDue"/> may change without an input.</summary>
+    /// <summary>The next time at which an election may become due (see <see cref="IsDue"/>) merely because time has passed.</summary>
     public long NextDeadline => _candidateAt ?? (monitor.Master.IsObjectivelyDown && _notBefore > monitor.Now ? _notBefore : long.MaxValue);
 
     /// <summary>Whether to start an election now. Call only while the master is objectively down and this sentinel runs no failover.</summary>
     public bool IsDue()
     {
-        // The back-off starts when the current leader's attempt has ended, however long that takes.
+        // While another sentinel leads a failover, keep postponing this sentinel's candidacy, so that the back-off starts only when that failover attempt has ended.
         if (ActiveLeader() is not null)
         {
             _notBefore = Math.Max(_notBefore, monitor.Now + _futile.PauseMs);
@@ -53,9 +53,7 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
         _futile.Reset();
     }
 
-    /// <summary>
-    /// Gives the candidate that got this sentinel's vote time to act. A Redis Sentinel takes longer, and reports no progress until its replica is promoted.
-    /// </summary>
+    /// <summary>Postpones this sentinel's own candidacy after it has voted for another sentinel. If that candidate is a Redis Sentinel the wait is longer, because it reports no progress until it has promoted a replica.</summary>
     public void VotedForOther(string candidate)
     {
         _candidateAt = null;
@@ -91,14 +89,11 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
         }
     }
 
-    /// <summary>Whether another sentinel is asking for votes. That candidate is given half of the election timeout.</summary>
+    /// <summary>Whether another sentinel has asked for votes within the last half of the election timeout. This sentinel gives such a candidate that long to win.</summary>
     private bool IsAnotherCandidate() => monitor.Peers.Exists(peer => peer.IsVoter && !peer.IsDown
         && monitor.Now - peer.CandidacyHeardAt < monitor.Timings.ElectionTimeoutMs / 2);
 
-    /// <summary>
-    /// Whether a sentinel that is reached only over RESP has received this sentinel's vote or defeated it in an election, and has not announced a new master
-    /// yet.
-    /// </summary>
+    /// <summary>Whether a peer that is reached only over RESP, such as a Redis Sentinel, may still be running a failover: it got this sentinel's vote or beat it in an election, and has not announced a new master yet.</summary>
     private bool IsRedisLeaderAtWork() => monitor.Now < _redisLeader.Until && monitor.ConfigEpoch < _redisLeader.Epoch;
 
     /// <summary>
@@ -115,10 +110,7 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
     /// <summary>Whether enough voters are alive. Otherwise an election would only waste epochs.</summary>
     private bool CanWin() => monitor.Voters.Includes(monitor.Identity.Id) && monitor.LiveVotingPeers + 1 >= monitor.NeededVotes;
 
-    /// <summary>
-    /// With a quorum, a master that refuses connections is down before its lease expires. Voters agree that it is down only when their lease grants have
-    /// expired, so an earlier election would only waste an epoch.
-    /// </summary>
+    /// <summary>Whether the election should wait because other voters' lease grants to the master may still be valid. In a shard with a quorum, this sentinel sees a master that refuses connections as down before its lease expires. The other voters agree only once their grants have expired, so an earlier election would only waste an epoch.</summary>
     private bool MayPeersHaveLeaseGrants() => monitor.MasterEpoch.Number > 0
         && monitor.Master.Link.IsRefusedAfterLoss
         && monitor.Now - monitor.Master.DownSince < monitor.Timings.LeaseMaxMs

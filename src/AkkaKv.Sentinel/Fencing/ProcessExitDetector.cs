@@ -11,10 +11,7 @@ namespace AkkaKv.Sentinel;
 /// </remarks>
 internal sealed class ProcessExitDetector(MonitorState monitor)
 {
-    /// <summary>
-    /// The interval between checks of the master's beacon (its proof of life on this machine). The kernel closes a process's sockets one by one, so the beacon
-    /// may outlast the link by a moment.
-    /// </summary>
+    /// <summary>How often to check whether the master's process still holds its beacon, a kernel-held name that vanishes when the process exits. One check is not enough: the kernel closes a process's sockets one by one, so the beacon may briefly outlast the connection.</summary>
     private const long ProbeEveryMs = 5;
 
     private LeaseRequest? _watched;
@@ -23,7 +20,7 @@ internal sealed class ProcessExitDetector(MonitorState monitor)
     /// <summary>The run id of the last lease holder that is proven to have exited; empty: none.</summary>
     public string EndedRunId { get; private set; } = "";
 
-    /// <summary>When <see cref="HasEnded"/> should be asked again.</summary>
+    /// <summary>When <see cref="HasEnded"/> should next be called to check whether the lease holder's process has exited.</summary>
     public long NextDeadline => IsWorthProbing ? monitor.Now + ProbeEveryMs : long.MaxValue;
 
     private bool IsWorthProbing => _wasPresent && !monitor.Master.Link.IsUp;

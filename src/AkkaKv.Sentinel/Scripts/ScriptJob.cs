@@ -1,6 +1,6 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>A user's script that is to be run, runs, or waits to be run again.</summary>
+/// <summary>A job that runs a user's script on the sentinel. The job is queued, running, or waiting for a retry.</summary>
 /// <param name="Number">The job's sequence number, which identifies the script's process to the host.</param>
 /// <param name="Arguments">The script's path and arguments.</param>
 public sealed record ScriptJob(long Number, IReadOnlyList<string> Arguments)

@@ -80,7 +80,7 @@ internal sealed class CopyCommand
 
         var report = await job.RunAsync(run.Stop);
 
-        // A script that has requested the cutover (the final switch to the copy's target) takes exit code 0 to mean that the cutover has happened.
+        // Do not exit with code 0 if the cutover (the final switch to the copy's target) was requested but did not happen: a calling script would assume that it did.
         if (!report.IsCutOver && (parsed.GetValue(_cutover) || triggers.HasFired))
         {
             throw new OperationCanceledException();

@@ -60,7 +60,7 @@ internal static class NodeCommand
             Span<byte> ignored = stackalloc byte[64];
             while (input.Read(ignored) > 0)
             {
-                // Discard the input; only its end matters.
+                // Discard everything read from standard input; the process only waits for it to be closed.
             }
             signals.ForceStop();
         },

@@ -13,7 +13,7 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
 {
     private const int ScreenLines = 40;
 
-    /// <summary>The number of status output lines after which further problems are listed without advice on how to fix them.</summary>
+    /// <summary>Once the status output has this many lines, further problems are listed without advice on how to fix them.</summary>
     private const int AdviceLines = 20;
 
     private const int ItemsMax = 3;
@@ -45,7 +45,7 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
         return _page.ToString();
     }
 
-    /// <summary>Host names are cut to their first label where no other host has the same.</summary>
+    /// <summary>Shortens each host name to the part before its first dot, unless another host would get the same short name.</summary>
     private static List<(string, string)> FindShortNames(ClusterStatus status) =>
     [
         .. status.Shards.SelectMany(shard => shard.Nodes).Select(node => node.Address).Concat(status.Spares.Select(spare => spare.Address))
@@ -94,7 +94,7 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
 
         Paragraph("", problem.Advice);
 
-        // Commands are neither wrapped nor shortened, so that they can be pasted.
+        // Suggested shell commands are neither wrapped nor shortened, so that the operator can paste them.
         var commands = problem.Command?.Split('\n') ?? [];
         var shown = showsAll || commands.Length <= ItemsMax ? commands.Length : 1;
         foreach (var command in commands[..shown])

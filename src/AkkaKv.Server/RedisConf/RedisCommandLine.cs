@@ -30,10 +30,10 @@ internal sealed class RedisCommandLine
             }
             else if (argument.StartsWith("--", StringComparison.Ordinal) && !awaitsValue)
             {
-                // "--port 7001" may be one word, too.
+                // An option and its value may also come as a single argument, such as "--port 7001".
                 _options.Append(_options.Length > 0 ? "\n" : "").Append(argument, 2, argument.Length - 2).Append(' ');
                 bool isBare = !argument.Trim().Contains(' ');
-                // An option may lack its value, because scripts build command lines from lists that may be empty.
+                // Accept --save without a value, because scripts build command lines from lists that may be empty.
                 bool isAlone = at == arguments.Count - 1 || arguments[at + 1].StartsWith("--", StringComparison.Ordinal);
                 bool isSave = argument.Trim().Equals("--save", StringComparison.OrdinalIgnoreCase);
                 if (isBare && isAlone && isSave)

@@ -38,7 +38,7 @@ internal sealed unsafe partial class Epoll : IDisposable
     /// <summary>Returns the number of ready sockets, which is zero after the timeout or a signal.</summary>
     public int Wait(int timeoutMs) => Math.Max(0, Wait(_handle, _events, EventsMax, timeoutMs));
 
-    /// <summary>The tag of one of the ready sockets.</summary>
+    /// <summary>Returns the caller's tag (the number given when the socket was registered) for the ready socket at an index of the last epoll result.</summary>
     public int TagAt(int index) => _events[((index + 1) * Stride) - 2];
 
     public void Dispose() => _ = Close(_handle);

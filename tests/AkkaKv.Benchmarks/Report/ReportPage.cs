@@ -35,7 +35,7 @@ internal sealed class ReportPage
         _directory = Directory.CreateDirectory(Path.Combine(ReportOptions.KeptDirectory, Convert.ToHexStringLower(digest.GetCurrentHash())[..12])).FullName;
     }
 
-    /// <summary>What is measured on which machine, as a Markdown list.</summary>
+    /// <summary>A Markdown list that describes the benchmarked software and the machine.</summary>
     public string Setup { get; }
 
     public SectionResult? Kept(ReportSection section) =>

@@ -8,7 +8,7 @@ namespace AkkaKv.Benchmarks.Slots;
 /// </summary>
 internal static class ShardsComparison
 {
-    /// <summary>The default key count, for which each row's request count is chosen.</summary>
+    /// <summary>The default number of keys per shard. The request count of each benchmark case is tuned for this number.</summary>
     public const int KeysPerShard = 1_000_000;
 
     private const int RedisMastersMin = 3;
@@ -18,7 +18,7 @@ internal static class ShardsComparison
         ("SET", 16, 400_000, ClientPath.Router), ("GET", 16, 400_000, ClientPath.Router), ("SET", 1, 40_000, ClientPath.Router),
         ("GET", 1, 40_000, ClientPath.Router),
 
-        // With threads, redis-benchmark checks only four times a second whether it is done, so short runs skip the multi-threaded rows.
+        // Short runs skip the cases that connect directly to the masters, because with threads redis-benchmark checks only four times a second whether it is done.
         ("SET", 16, 1_200_000, ClientPath.MastersByThreads), ("GET", 16, 1_200_000, ClientPath.MastersByThreads), ("SET", 16, 1_200_000, ClientPath.Masters),
         ("GET", 16, 1_200_000, ClientPath.Masters),
     ];
@@ -27,9 +27,7 @@ internal static class ShardsComparison
     {
         Router,
 
-        /// <summary>
-        /// Requests go directly to the masters, with the same client for sharded and unsharded servers: one thread, and the same total of keys.
-        /// </summary>
+        /// <summary>Requests go directly to the masters. The benchmark client is set up identically for sharded and unsharded servers: one thread, and the same total number of keys.</summary>
         Masters,
 
         /// <summary>

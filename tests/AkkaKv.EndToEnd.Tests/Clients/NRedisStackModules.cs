@@ -71,7 +71,7 @@ internal sealed class NRedisStackModules(IDatabase database, RedisProtocol proto
         Assert.Equal(2, await json.ClearAsync(lamp, "$.stock.*"));
         Assert.Equal(1, await json.DelAsync(lamp, "$..van"));
 
-        // ForgetAsync sends JSON.DEL.
+        // Send JSON.FORGET directly, because NRedisStack's ForgetAsync sends JSON.DEL instead.
         Assert.Equal(1, (long)await database.ExecuteAsync("JSON.FORGET", desk));
         Assert.Contains("line 1 column 9", (await Assert.ThrowsAsync<RedisServerException>(() => json.SetAsync(lamp, "$", """{"name":}"""))).Message);
         Assert.Equal(
@@ -86,7 +86,7 @@ internal sealed class NRedisStackModules(IDatabase database, RedisProtocol proto
     {
         (string seen, string copy) = (Key("bf", "seen"), Key("bf", "copy"));
 
-        // ReserveAsync would send an expansion rate without its keyword, which has no effect. The default is 2.
+        // No expansion rate is passed, because ReserveAsync would send it without the EXPANSION keyword and it would be ignored. The default rate is 2.
         Assert.True(await filters.ReserveAsync(seen, errorRate: 0.001, capacity: 500));
         Assert.Contains("item exists", (await Assert.ThrowsAsync<RedisServerException>(() => filters.ReserveAsync(seen, 0.001, 500))).Message);
         Assert.True(await filters.AddAsync(seen, "ash"));

@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>DEBUG against a real redis-server: what test suites call, with right and with odd arguments.</summary>
+/// <summary>Compares DEBUG with a real redis-server, for the subcommands that test suites use, with valid and invalid arguments.</summary>
 public sealed class DebugDifferentialTests
 {
     private static readonly string[] Lines =

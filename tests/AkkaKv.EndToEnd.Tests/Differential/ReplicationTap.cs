@@ -41,7 +41,7 @@ internal sealed class ReplicationTap : IDisposable
             Request command = PropagatedCommands.Parse(_link.ReadReply())[0];
             if (Array.Exists(command.Arguments, argument => argument.AsSpan().SequenceEqual(end)))
             {
-                // Drop the SELECT that was propagated for the marker.
+                // Drop a trailing SELECT, which Redis propagated only for the command that marks the end of the output.
                 return commands is [.., { Name: "SELECT" }] ? commands[..^1] : commands;
             }
 
@@ -52,7 +52,7 @@ internal sealed class ReplicationTap : IDisposable
         }
     }
 
-    /// <summary>As <see cref="ReadUntil(string)"/> for a marker that leaves no data: everything propagated so far.</summary>
+    /// <summary>Returns every command that Redis has propagated so far. Like <see cref="ReadUntil(string)"/>, but it marks the end itself with a PUBLISH, which leaves no key behind.</summary>
     /// <param name="control">A client connection to the tapped Redis server.</param>
     /// <param name="marker">An unused pub/sub channel that marks the end of the stream.</param>
     public List<Request> ReadUntil(RawConnection control, string marker)

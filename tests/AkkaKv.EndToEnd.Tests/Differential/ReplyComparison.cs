@@ -3,10 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>
-/// Compares raw replies. Byte for byte, but for what legitimately differs: the order of keys, and the time that lies between
-/// two executions.
-/// </summary>
+/// <summary>Compares raw replies byte for byte, except for legitimate differences: the order of keys, and time values that differ because the two servers ran the command at different moments.</summary>
 internal static class ReplyComparison
 {
     private const long MillisecondTolerance = 60_000;
@@ -50,7 +47,7 @@ internal static class ReplyComparison
             && expected[0] is (byte)'*' or (byte)':' or (byte)'$' or (byte)'%' or (byte)'~'
             && same(Read(expected), Read(actual)));
 
-    /// <summary>HSCAN … NOVALUES and ZSCAN … NOSCORES, whose replies are no pairs.</summary>
+    /// <summary>Whether the request is HSCAN … NOVALUES or ZSCAN … NOSCORES, whose reply lists single elements instead of pairs.</summary>
     private static bool OmitsValues(Request request) => request.Name is "HSCAN" or "ZSCAN"
         && request.Arguments.Skip(3).Any(word => Ascii.EqualsIgnoreCase(word, "NOVALUES"u8) || Ascii.EqualsIgnoreCase(word, "NOSCORES"u8));
 
@@ -92,7 +89,7 @@ internal static class ReplyComparison
         && (left.Kind != RespKind.Array
             || (left.Items.Count == right.Items.Count && left.Items.Zip(right.Items).All(pair => SameShape(pair.First, pair.Second))));
 
-    /// <summary>Equal except for timestamps and idle times: "idle", and the third of the four fields of an XPENDING entry.</summary>
+    /// <summary>Whether two replies are equal, allowing small differences in timestamps and idle times. An idle time is the value after "idle", or the third of the four fields of an XPENDING entry.</summary>
     private static bool SameButTimes(RespValue left, RespValue right)
     {
         if (left.Kind != right.Kind)

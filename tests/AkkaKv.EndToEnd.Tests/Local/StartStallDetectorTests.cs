@@ -3,7 +3,7 @@ using AkkaKv.Server.Local;
 
 namespace AkkaKv.EndToEnd.Tests.Local;
 
-/// <summary>When the start of a local topology counts as failed, given a timeout of one minute without progress.</summary>
+/// <summary>Tests when the start-up of a local cluster counts as failed, given a timeout of one minute without progress.</summary>
 [Trait(Suites.Name, Suites.Core)]
 public sealed class StartStallDetectorTests
 {

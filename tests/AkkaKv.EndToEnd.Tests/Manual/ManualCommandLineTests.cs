@@ -43,7 +43,7 @@ public sealed class ManualCommandLineTests
 
     private static IEnumerable<string> ArgumentsIn(string code) => Invocation.Matches(code.Replace("\\\n", " ")).Select(found => found.Groups[1].Value);
 
-    /// <summary>Lists a line's errors. Inline code often only names a command, so it need not be complete.</summary>
+    /// <summary>Lists the errors in a command line from the manual. Unless <c>isComplete</c> is set, missing required arguments are not errors, because inline code often only names a command.</summary>
     private static IEnumerable<string> ProblemsOf(string line, bool isComplete)
     {
         string[] arguments = [.. CommandLineParser.SplitCommandLine(Regex.Replace(line, @"[\[\]…']", "")).Select(FillPlaceholder)];
@@ -57,13 +57,13 @@ public sealed class ManualCommandLineTests
         ParseResult parsed = CommandTree.Create(CommandTree.CreateJobs()).Parse(arguments);
         string[] sets = [.. arguments.Skip(1).Where((_, before) => arguments[before] == "--set")];
 
-        // A line's configuration files are not read, so this replaces the secret that they would supply.
+        // The test does not read the configuration files that a command line names, so supply the cluster secret through the environment instead.
         var environment = new Hashtable { ["AKKAKV_CLUSTER_SECRET"] = "a-test-secret" };
         return
         [
             .. parsed.Errors.Select(error => error.Message).Where(message => isComplete || !message.Contains("required", StringComparison.OrdinalIgnoreCase)),
 
-            // The parser takes an unknown option for a file name where a command accepts files.
+            // Report unknown options explicitly, because the parser mistakes them for file names in commands that accept files.
             .. parsed.Tokens.Where(token => token.Type == TokenType.Argument && token.Value.StartsWith("--", StringComparison.Ordinal))
                 .Select(token => $"unknown option {token.Value}"),
             .. sets.Length == 0 ? [] : ConfigurationLoader.Load(SystemDisk.Instance, [], sets, environment).Problems,

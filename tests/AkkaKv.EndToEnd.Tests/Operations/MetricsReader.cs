@@ -5,7 +5,7 @@ namespace AkkaKv.EndToEnd.Tests.Operations;
 /// </summary>
 internal static class MetricsReader
 {
-    /// <summary>The samples by their name with labels, as they are written.</summary>
+    /// <summary>Parses Prometheus metrics text into a map from each sample's name and labels, exactly as written, to its value.</summary>
     public static Dictionary<string, double> Read(string text)
     {
         var samples = new Dictionary<string, double>(StringComparer.Ordinal);

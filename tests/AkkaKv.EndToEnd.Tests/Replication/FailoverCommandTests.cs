@@ -111,7 +111,7 @@ public sealed class FailoverCommandTests
         Assert.Equal("master", await master.InfoAsync("replication", "role"));
         Assert.Equal("OK", await master.CallAsync("SET", "still", "the master"));
 
-        // The former replica was disconnected by the new replication id; it reconnects when it resumes.
+        // The master disconnected the paused replica when its replication id changed. The replica reconnects once its process is resumed.
         replica.Signal("CONT");
         await AssertSameAsync(master, replica);
         replica.Signal("STOP");
@@ -147,7 +147,7 @@ public sealed class FailoverCommandTests
                 var reply = await client.CallAsync("INCR", "n");
                 if (reply.IsError)
                 {
-                    // Only Redis answers READONLY here, because it keeps its clients connected after a demotion.
+                    // Only a Redis master replies READONLY after the failover, because it keeps its clients connected when it is demoted.
                     Assert.Equal("READONLY You can't write against a read only replica.", reply.Text);
                     break;
                 }

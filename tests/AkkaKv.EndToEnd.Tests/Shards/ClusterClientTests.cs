@@ -6,7 +6,7 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>Libraries that know Redis Cluster, connected to the data nodes of three shards while their masters change.</summary>
+/// <summary>Tests Redis Cluster client libraries that are connected directly to the data nodes of three shards while the shards' masters change.</summary>
 [Collection(SharedShards.Collection)]
 public sealed class ClusterClientTests(SharedShards shared)
 {
@@ -64,7 +64,7 @@ public sealed class ClusterClientTests(SharedShards shared)
     [Fact]
     public async Task Clients_are_sent_to_the_name_that_a_node_announces()
     {
-        // A replica redirects every client to a master, whichever owns the slot by now.
+        // Ask a replica, because it redirects the request to a master no matter which shard owns the slot by now.
         int asked = shared.SeedPorts.First();
         asked += await shared.MasterPortAsync("shard1") == asked ? 1 : 0;
         int named = int.Parse((await RespConnection.OnceAsync(asked, "GET", "foo")).Text.Split(':')[1], null);
@@ -156,7 +156,7 @@ public sealed class ClusterClientTests(SharedShards shared)
             }
             catch (Exception e) when (e is RedisException or TimeoutException)
             {
-                // A connection that breaks in a failover is expected, and so is a request that went out with it.
+                // During a failover, connections are expected to break and their in-flight requests to fail.
             }
 
             await Task.Delay(5, CancellationToken.None);

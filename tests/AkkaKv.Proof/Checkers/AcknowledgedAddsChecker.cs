@@ -2,7 +2,7 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Checkers;
 
-/// <summary>The result of checking the elements added to one list or set, each by one request.</summary>
+/// <summary>The result of checking a list's or set's final contents against the requests that each added one element to it.</summary>
 /// <param name="Acknowledged">How many additions were acknowledged.</param>
 /// <param name="LostAsAllowed">How many acknowledged additions are missing but excused, because they were acknowledged during a failover.</param>
 /// <param name="Violations">The violations that the check of additions found.</param>
@@ -20,7 +20,7 @@ public static class AcknowledgedAddsChecker
     /// <param name="key">The key of the list or set.</param>
     /// <param name="history">The operations on the key; all but additions are ignored.</param>
     /// <param name="content">What the key holds at the end.</param>
-    /// <param name="allowed">The failover windows in which acknowledged writes may be lost; empty if never, as with WAIT for all replicas.</param>
+    /// <param name="allowed">The periods around failovers in which acknowledged writes may be lost. Empty if no loss is allowed, as when clients WAIT for all replicas.</param>
     public static AcknowledgedAddsCheckResult Account(
         string key, IEnumerable<Operation> history, IReadOnlyCollection<string> content, IReadOnlyList<FailoverWindow> allowed)
     {

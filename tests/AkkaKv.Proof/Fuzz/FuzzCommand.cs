@@ -60,7 +60,7 @@ internal static class FuzzCommand
 
         command.SetAction(parsed =>
         {
-            // Attach the branch map before any instrumented code runs.
+            // Set up branch coverage recording before any instrumented code runs.
             BranchCoverageMap? map = BranchCoverageMap.Attach();
             using var announced = new CurrentFuzzInputFile(parsed.GetValue(current)!);
             using IFuzzTarget one = FuzzTargets.Make(parsed.GetValue(target)!);

@@ -6,10 +6,10 @@ namespace AkkaKv.Simulation.Checks;
 /// <summary>Checks that a dead master is replaced promptly when there is no other fault.</summary>
 internal static class FailoverTimeCheck
 {
-    /// <summary>The time allowed to replace a dead master: the manual's 5 s, and the time until the monitoring notices.</summary>
+    /// <summary>The time allowed to replace a dead master: the 5 s stated in the manual, plus time for the simulation's monitoring to notice the new master.</summary>
     private const long ReplacementMaxMs = 6_000;
 
-    /// <summary>Kills a master of a cluster that is in order, waits for its successor, and starts it again.</summary>
+    /// <summary>Kills a master in a healthy cluster, checks that a replica replaces it in time, and then restarts the killed node.</summary>
     public static void Check(ClusterSimulation world)
     {
         var masters = world.Monitoring.Masters.Where(host => !host.HasSentinel).ToList();
@@ -29,7 +29,7 @@ internal static class FailoverTimeCheck
         master.HoldDown();
         master.Kill();
 
-        // The failure is detected after down-after, and the master's lease lasts no longer than that.
+        // Allow one down-after period to detect the failure, and at most one more for the master's lease to expire.
         var limitMs = (2 * world.Options.DownAfterMs) + ReplacementMaxMs;
         if (!world.RunUntil(() => world.Monitoring.Masters.Intersect(others).Any() || IsDissolved(world, others), limitMs))
         {

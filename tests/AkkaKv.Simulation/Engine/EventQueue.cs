@@ -1,6 +1,6 @@
 namespace AkkaKv.Simulation.Engine;
 
-/// <summary>The virtual time and everything that is still to happen. Events of the same microsecond happen in the order they were planned.</summary>
+/// <summary>The simulation's virtual clock and its queue of future events. Events due in the same microsecond run in the order in which they were scheduled.</summary>
 internal sealed class EventQueue
 {
     private const int EventsPerInstantMax = 200_000;
@@ -24,7 +24,7 @@ internal sealed class EventQueue
 
     public void AfterMs(long delayMs, Action action) => After(delayMs * 1000, action);
 
-    /// <summary>Runs the next event. If it lies beyond the end, advances the time to the end instead and returns false.</summary>
+    /// <summary>Runs the next simulation event. If none is due by <c>endUs</c>, advances the clock to that time instead and returns false.</summary>
     public bool RunNext(long endUs)
     {
         if (!_events.TryPeek(out _, out var next) || next.At > endUs)

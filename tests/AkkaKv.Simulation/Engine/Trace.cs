@@ -25,7 +25,7 @@ internal sealed class Trace(EventQueue queue, TraceLevel level)
     /// <summary>Whether tracing is enabled.</summary>
     public bool IsOn { get; } = level != TraceLevel.None;
 
-    /// <summary>Whether single messages are traced too. Check it before building their text.</summary>
+    /// <summary>Whether the trace also records individual messages. Check this before building a message's trace text.</summary>
     public bool IsDetailed { get; } = level == TraceLevel.Messages;
 
     public void Note(string who, string text)

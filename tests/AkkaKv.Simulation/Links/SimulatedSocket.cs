@@ -39,7 +39,7 @@ internal sealed class SimulatedSocket(SimulatedTcpEndpoint end, ProcessLifetime 
 
     internal override void HoldOutputUntilClosed()
     {
-        // Holding the output until the socket closes is not simulated, because it only saves a client one retry.
+        // The simulation does not delay a socket's output until it closes, because that optimization only saves a client one retry.
     }
 
     internal override void Shutdown() => end.Close();

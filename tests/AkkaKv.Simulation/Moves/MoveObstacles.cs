@@ -6,7 +6,7 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>An operator's mistakes with which a move cannot succeed: too little memory, missing rights, a firewall.</summary>
+/// <summary>Simulated operator mistakes that keep a slot move from succeeding: too little memory, missing permissions, or a firewall.</summary>
 internal static class MoveObstacles
 {
     private const long RetryMs = 200;
@@ -57,7 +57,7 @@ internal static class MoveObstacles
         return true;
     }
 
-    /// <summary>Lowers the memory limit of masters at random times, and of a slot move's target just before it receives the keys.</summary>
+    /// <summary>Lowers maxmemory on masters at random times, and on a slot move's target just before the target receives the keys.</summary>
     private static bool LimitMemory(FaultContext scene) =>
         ForAWhile(scene, LimitMemory)
             && MoveFaults.DuringMoves(scene, state => state == WatchedMove.Connecting ? 0.4 : 0, (_, _, target) => LimitMemory(scene, target));
@@ -101,7 +101,7 @@ internal static class MoveObstacles
         });
     }
 
-    /// <summary>Puts a firewall between the shards. This costs half a minute of waiting, so not every round has it.</summary>
+    /// <summary>Puts a firewall between the shards. Only half of the calls do so, because the simulation then has to wait half a minute.</summary>
     private static bool SeparateShards(FaultContext scene)
     {
         var world = scene.World;

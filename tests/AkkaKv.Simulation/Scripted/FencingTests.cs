@@ -24,7 +24,7 @@ public sealed class FencingTests(ITestOutputHelper output) : ScriptedTest(output
         Assert.StartsWith(NoLease, Ask(master, "SET", "key", "refused"));
         Assert.Equal("before", Ask(master, "GET", "key"));
 
-        // The router waits for another master, but not for ever.
+        // The router waits a limited time for a new master, and then returns the error.
         Assert.StartsWith(NoLease, Ask(Router, "SET", "key", "refused"));
 
         Resume(majority);

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A broken link between two other nodes keeps a restarted master from becoming a member of the cluster again.</summary>
+/// <summary>Tests slot moves when a restarted master cannot rejoin the cluster's membership, because the link between two other nodes is broken.</summary>
 public sealed class MoveWithoutMembershipTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Fact]

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>The sentinels spread existing shards over the zones.</summary>
+/// <summary>Tests that the sentinels spread the nodes of existing shards across availability zones.</summary>
 public sealed class ZoneRepairTests(ITestOutputHelper output) : ZoneTest(output)
 {
     [Theory]

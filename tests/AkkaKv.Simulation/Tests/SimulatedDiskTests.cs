@@ -208,7 +208,7 @@ public sealed class SimulatedDiskTests
         Assert.Equal([("/d/a", 1), ("/d/b", 1)], _disk.Files);
     }
 
-    /// <summary>The five operations are: create, write, fsync, rename, fsync of the directory.</summary>
+    /// <summary>The test crashes after each of a durable write's five disk operations: create, write, fsync, rename, and fsync of the directory.</summary>
     [Theory]
     [InlineData(0, new[] { "old" })]
     [InlineData(1, new[] { "old" })]
@@ -233,7 +233,7 @@ public sealed class SimulatedDiskTests
         return disk;
     }
 
-    /// <summary>The distinct results of some work followed by a power cut, over many seeds, in sorted order.</summary>
+    /// <summary>Runs <c>work</c> on a simulated disk and then cuts the power, once for each of many seeds. Returns the distinct outcomes, sorted.</summary>
     private static string[] Outcomes(Action<SimulatedDisk, IDisk> work, Func<IDisk, string> look)
     {
         var outcomes = new SortedSet<string>(StringComparer.Ordinal);

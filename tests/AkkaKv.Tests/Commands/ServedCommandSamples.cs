@@ -47,11 +47,11 @@ internal enum ReplyShape
     /// <summary>An array in RESP2, a push in RESP3.</summary>
     Push,
 
-    /// <summary>An error, because this server lacks the feature that the command needs.</summary>
+    /// <summary>The reply is an error, because this server lacks the feature that the command needs.</summary>
     Error,
 }
 
-/// <summary>A sample request that a served command must execute.</summary>
+/// <summary>A sample request for a supported command, which the server must be able to execute.</summary>
 /// <param name="Row">The command's full name.</param>
 /// <param name="Request">The request, its arguments divided by blanks.</param>
 /// <param name="Shape">The expected type of the reply.</param>

@@ -43,7 +43,7 @@ public sealed class SharedScriptsTests : IDisposable
         _node.Client.Line($"EVALSHA {Digest} 0");
         Assert.Empty(_node.Replication.TakePropagated());
 
-        // The script is replicated once a router's client calls it.
+        // A script loaded by a directly connected client is replicated as soon as a client calls it through a router.
         _routed.Line($"EVALSHA {Digest} 0");
         Assert.Equal(["SCRIPT LOAD return 1"], _node.Replication.TakePropagated());
     }
@@ -72,7 +72,7 @@ public sealed class SharedScriptsTests : IDisposable
 
         Assert.Equal(1_000, _node.Replication.TakePropagated().Count());
 
-        // The script is replicated once it is called by its digest.
+        // A script beyond the limit of 1,000 replicated EVAL scripts is still replicated when a client loads it with SCRIPT LOAD.
         _routed.DoMany("SCRIPT", "LOAD", "return 1499");
         Assert.Single(_node.Replication.TakePropagated());
     }

@@ -93,7 +93,7 @@ public sealed class StoreTests
         Assert.Equal("new", Text(database.Find(Numbered(3999)).StringValue));
         Assert.False(database.Find(Numbered(999)).Exists);
 
-        // Both stores keep the hash seeds that their keys were stored with.
+        // After one store has adopted the other's keys, both must still be usable, each with the hash seed that matches its keys.
         other[0].SetString("again"u8, "v"u8, 9);
         database.SetString("again"u8, "v"u8, 9);
         Assert.True(other[0].MoveTo("again"u8, store[1]));

@@ -16,7 +16,7 @@ public sealed class LzfTests
     [Fact]
     public void A_copy_that_overlaps_its_own_output_repeats_it()
     {
-        // The LZF input is the literal "a", then a copy of nine bytes from one back, in the long form: 7 + 0 + 2.
+        // The LZF input is the literal "a", then a back-reference with distance 1 and length 9. The length uses the long encoding: 7 + an extra byte of 0 + 2.
         var output = new byte[10];
         Assert.True(Lzf.TryDecompress([0, (byte)'a', 0b1110_0000, 0, 0], output));
         Assert.Equal("aaaaaaaaaa", Encoding.ASCII.GetString(output));
@@ -25,7 +25,7 @@ public sealed class LzfTests
     [Fact]
     public void A_copy_repeats_a_pattern_of_any_length()
     {
-        // The LZF input is three literals, then a copy of twenty bytes from three back: 7 + 11 + 2.
+        // The LZF input is three literal bytes, then a back-reference with distance 3 and length 20. The length uses the long encoding: 7 + an extra byte of 11 + 2.
         var output = new byte[23];
         Assert.True(Lzf.TryDecompress([2, (byte)'a', (byte)'b', (byte)'c', 0b1110_0000, 11, 2], output));
         Assert.Equal("abcabcabcabcabcabcabcab", Encoding.ASCII.GetString(output));

@@ -32,7 +32,7 @@ internal static class RdbSamples
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>The given bytes between a version 10 header and an end without checksum.</summary>
+    /// <summary>Wraps RDB records in a version 10 header and an end-of-file marker with a zero (disabled) checksum.</summary>
     public static byte[] Framed(ReadOnlySpan<byte> records) => [.. "REDIS0010"u8, .. records, 255, 0, 0, 0, 0, 0, 0, 0, 0];
 
     public static RecordingSink Read(ReadOnlySpan<byte> bytes, RdbLimits? limits = null)

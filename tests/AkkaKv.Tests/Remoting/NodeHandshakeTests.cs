@@ -3,7 +3,7 @@ using AkkaKv.Actors.Remoting;
 
 namespace AkkaKv.Tests.Remoting;
 
-/// <summary>How two nodes come to trust each other.</summary>
+/// <summary>Tests the handshake in which two nodes authenticate each other with the cluster secret.</summary>
 public sealed class NodeHandshakeTests
 {
     private const string Caller = "tcp://nodes@10.0.0.1:1";
@@ -30,7 +30,7 @@ public sealed class NodeHandshakeTests
 
         Assert.Equal("association refused by the other side: the secure cookies differ (akkakv.cluster.secret)", refused.Message);
         Assert.Equal("association refused by this side: the secure cookies differ (akkakv.cluster.secret)", (await answering.WaitAsync(Deadline))!.Message);
-        // The called node has sent only its challenge and the refusal.
+        // The node that accepted the connection has sent nothing but its authentication challenge and its refusal.
         Assert.Equal((4 + 33) + (4 + 2), far.Written);
     }
 

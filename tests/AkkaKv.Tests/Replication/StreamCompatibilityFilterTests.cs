@@ -7,7 +7,7 @@ namespace AkkaKv.Tests.Replication;
 
 public sealed class StreamCompatibilityFilterTests
 {
-    /// <summary>How Redis 8.8 begins the payload of a vector set.</summary>
+    /// <summary>The first bytes of the DUMP payload that Redis 8.8 produces for a vector set.</summary>
     private const string VectorSetHead = "\u0007\u0081\u00bd\u00e7-\u00a2\u00bb\u001e\u00b4\0";
 
     /// <summary>Arguments that are empty, or look like commands, must not mislead the replication stream's filter.</summary>

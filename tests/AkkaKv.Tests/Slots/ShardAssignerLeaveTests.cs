@@ -2,7 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
 
-/// <summary>What a sentinel answers to the nodes of a shard that are told to stop.</summary>
+/// <summary>Tests how a sentinel answers a shard's nodes when they have been told to stop and ask whether they may leave.</summary>
 public sealed class ShardAssignerLeaveTests : IShardAssignerHost
 {
     private const long StopAt = 60_000;
@@ -267,7 +267,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
         return assignments;
     }
 
-    /// <summary>Simulates announcements from the master and the second replica, which stay in the shard when the first replica leaves.</summary>
+    /// <summary>Simulates announcements from the shard's master and second replica, showing that both are still running while the first replica leaves.</summary>
     private static void HearOthers(ShardAssigner assignments, long now)
     {
         assignments.Hear(Leaving.Master, Leaving.Name, now);

@@ -11,10 +11,10 @@ internal static partial class ArchiveNames
     public const string ManifestPrefix = "manifest-";
     public const string SparePrefix = "spare-";
 
-    /// <summary>Marks a single backup that has no manifest yet.</summary>
+    /// <summary>The name of the marker file for a one-off backup whose manifest has not been written yet.</summary>
     public const string Unfinished = "unfinished";
 
-    /// <summary>Marks a single backup whose manifest was deleted on purpose.</summary>
+    /// <summary>The name of the marker file for a one-off backup whose manifest was deleted on purpose.</summary>
     public const string Deleting = "deleting";
 
     private const string TimeFormat = "yyyyMMdd'T'HHmmss.fff'Z'";
@@ -24,7 +24,7 @@ internal static partial class ArchiveNames
     public static string Single(DateTimeOffset start, string writer) =>
         $"backup-{start.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}-{writer}";
 
-    /// <summary>Parses the start time from a single backup's folder name; null for any other name.</summary>
+    /// <summary>Parses the start time from the folder name of a one-off backup; null for any other name.</summary>
     public static long? StartOf(string backup) =>
         DateTimeOffset.TryParseExact(
             SingleName().Match(backup).Groups["time"].Value, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var start)
@@ -62,7 +62,7 @@ internal static partial class ArchiveNames
 
     public static string FolderOf(string chainId) => chainId.Replace("_", "/chains/", StringComparison.Ordinal);
 
-    /// <summary>A sort key for a backup chain. Chains of a similar age have similar keys.</summary>
+    /// <summary>Returns a sort key for a backup chain (a snapshot and its log), made from the serial number in its id. Chains created at about the same time get keys that are close together.</summary>
     public static long KeyOf(string chainId) =>
         ChainName().Match(chainId) is { Success: true } match ? (Number(match, "run") << 32) + Number(match, "number") : -1;
 

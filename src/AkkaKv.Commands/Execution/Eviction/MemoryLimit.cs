@@ -117,7 +117,7 @@ internal sealed class MemoryLimit
         long freed = 0;
         bool isLate = false;
 
-        // Expired keys and keys left over from slot moves are already invisible, so they are removed before any key that a client could still read.
+        // Clients can no longer see expired keys or keys left over from slot moves, so remove those before evicting any key that clients can still read.
         for (long before = UsedByData; freed < toFree && !isLate && (_engine.Expiry.RemoveSome(nowMs) || _engine.ForeignKeys.RemoveSome(nowMs));)
         {
             _engine.Indexes.Updates.Apply(nowMs);
@@ -132,7 +132,7 @@ internal sealed class MemoryLimit
                 : _victims.Find(nowMs);
             if (victim is null)
             {
-                // Aborting a slot import makes its keys removable, so eviction runs a second time to remove them.
+                // Nothing is left to evict. If a slot import can be aborted, its keys become removable, so run eviction again.
                 return _engine.Slots.Imports.FailForLackOfMemory() ? Evict(nowMs, replyBytes) : EvictionState.Exhausted;
             }
 

@@ -15,7 +15,7 @@ internal static class RoutedClientCommand
 
     public static void Run(CommandContext context)
     {
-        // A router blocks CLIENT ROUTED from its clients, but would not recognize it under a name from rename-command.
+        // Refuse the command if CLIENT was renamed with rename-command. A router must block CLIENT ROUTED from its own clients, and would not recognize it under another name.
         if (!context.IsWord(0, "CLIENT"u8))
         {
             context.Reply.Error(ErrorText.Syntax);
@@ -34,10 +34,7 @@ internal static class RoutedClientCommand
         }
     }
 
-    /// <summary>
-    /// CLIENT ROUTED id. The client keeps the same id at every master, and is served only by a master: a replica refuses its requests, and the router retries
-    /// them at the next master.
-    /// </summary>
+    /// <summary>CLIENT ROUTED id: marks the connection as a router's, and sets its client id, so that the router's client has the same id at every master. Only a master serves such a connection: a replica refuses its requests, and the router retries them at the next master.</summary>
     private static void Introduce(CommandContext context)
     {
         if (context.Args.Count != 3)
@@ -56,7 +53,7 @@ internal static class RoutedClientCommand
         // without the id, but still needs the session to count as routed.
         context.Session.IsRouted = true;
 
-        // The client may have written on other connections before this request, so WAIT must cover everything up to the current offset.
+        // The routed client may already have written over other connections, so a later WAIT must cover everything up to the current replication offset.
         context.Session.WriteOffset = context.Engine.Replication.Offset;
         if (!context.Engine.Sessions.TryRename(context.Session, id))
         {
@@ -81,10 +78,7 @@ internal static class RoutedClientCommand
         context.Reply.Bulk(context.Session.RouterChallenge);
     }
 
-    /// <summary>
-    /// CLIENT ROUTED TRUST proof id address local-address age-ms: authenticates a router. Without an address, the connection is shared by many clients. The
-    /// reply has the node's run id, whether the client was deliberately disconnected, and whether the node is a replica.
-    /// </summary>
+    /// <summary>CLIENT ROUTED TRUST proof id address local-address age-ms: authenticates a router. An empty address means that many of the router's clients share the connection. The reply contains the node's run id, whether the client was deliberately disconnected, and whether the node is a replica.</summary>
     private static void Trust(CommandContext context)
     {
         (ClientSession session, CommandEngine engine, Arguments args) = (context.Session, context.Engine, context.Args);

@@ -19,14 +19,14 @@ internal enum ReplyFormat
 /// <summary>Writes JSON values as native RESP types.</summary>
 internal static class JsonReplies
 {
-    /// <summary>Parses FORMAT's case-sensitive argument. <paramref name="text"/> is the command's keyword for JSON text.</summary>
+    /// <summary>Parses the case-sensitive argument of a JSON command's FORMAT option. <paramref name="text"/> is the keyword that selects JSON text in this command: STRING or STRINGS.</summary>
     public static bool TryReadFormat(in JsonRequest request, ReadOnlySpan<byte> word, ReadOnlySpan<byte> text, out ReplyFormat format)
     {
         format = word.SequenceEqual("EXPAND"u8) ? ReplyFormat.Expand : word.SequenceEqual("EXPAND1"u8) ? ReplyFormat.ExpandScalars : ReplyFormat.Text;
         return format != ReplyFormat.Text || word.SequenceEqual(text) || request.Fail(JsonErrors.WrongReplyFormat);
     }
 
-    /// <summary>Whether a format writes a value as JSON text.</summary>
+    /// <summary>Whether the given FORMAT option returns this JSON value as JSON text rather than as a native RESP type.</summary>
     public static bool IsText(ReplyFormat format, JsonValue value) =>
         format == ReplyFormat.Text || (format == ReplyFormat.ExpandScalars && (value.IsContainer || value.Kind == JsonKind.String));
 
@@ -65,7 +65,7 @@ internal static class JsonReplies
         }
     }
 
-    /// <summary>The form of JSON.RESP: containers are arrays that begin with their bracket, and booleans are words.</summary>
+    /// <summary>Writes a JSON value in the format of JSON.RESP: an array or object becomes a RESP array whose first item is "[" or "{", and a boolean becomes the string "true" or "false".</summary>
     public static void Bracketed(ReplyWriter reply, JsonValue value)
     {
         if (value.Kind == JsonKind.Boolean)

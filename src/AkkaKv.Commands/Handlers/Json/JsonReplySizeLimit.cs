@@ -3,10 +3,7 @@ using AkkaKv.Keyspace.Values.Json;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
-/// <summary>
-/// Limits a reply's size in proportion to its documents. Otherwise a short request could fill the memory, by indentation or by paths that select a value many
-/// times. A partial reply is discarded.
-/// </summary>
+/// <summary>Limits the size of a JSON command's reply in proportion to the documents that it reads. Otherwise a short request could exhaust memory, through indentation or through paths that select a value many times. If the limit is exceeded, the partial reply is discarded.</summary>
 internal ref struct JsonReplySizeLimit(JsonRequest request)
 {
     public const long BytesBase = 32 * 1024 * 1024;
@@ -18,7 +15,7 @@ internal ref struct JsonReplySizeLimit(JsonRequest request)
 
     private readonly long BytesLeft => _bytesMax - (_request.Reply.Output.Length - _start);
 
-    /// <summary>Raises the limit for one more document. The total is capped, because a request can name a document many times.</summary>
+    /// <summary>Raises the reply size limit in proportion to one more JSON document. The total is capped, because a request can name the same document many times.</summary>
     public void Add(Entry entry) => _bytesMax = Math.Min(_bytesMax + (_request.Context.Database.KnownJsonTextSize(entry) * BytesPerByte), JsonWriter.LengthMax);
 
     /// <summary>Begins writing a JSON text, which may be as long as the rest of the reply size limit allows.</summary>
@@ -41,12 +38,10 @@ internal ref struct JsonReplySizeLimit(JsonRequest request)
         return true;
     }
 
-    /// <summary>
-    /// Whether to continue writing. False if the limit was exceeded, or if the reply is muted, because a muted reply would never reach the limit.
-    /// </summary>
+    /// <summary>Whether to continue writing the JSON reply. False if its size limit was exceeded. Also false if the client's replies are suppressed, because discarded output would never reach the limit.</summary>
     public readonly bool MayContinue() => !_request.Reply.Muted && (BytesLeft >= 0 || Refuse());
 
-    /// <summary>Discards the partial reply before a step that may write an error.</summary>
+    /// <summary>Discards the part of the JSON reply written so far. Call it before any operation that may write an error reply.</summary>
     public readonly void DiscardPartialReply() => _request.Reply.Output.Truncate(_start);
 
     private readonly bool Refuse()

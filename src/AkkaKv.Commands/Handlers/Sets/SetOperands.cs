@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Sets;
 /// <summary>The sets that an operation on sets works with, in the order of its keys. A missing key is an empty set.</summary>
 internal readonly ref struct SetOperands
 {
-    /// <summary>Up to this many sets are held on the caller's stack.</summary>
+    /// <summary>The maximum number of operand sets that fit in the caller's stack buffer; more need a heap array.</summary>
     public const int StackMax = 16;
 
     private readonly Database _database;
@@ -57,7 +57,7 @@ internal readonly ref struct SetOperands
             }
         }
 
-        // Fetch the entries in a second pass, because a lookup that removes an expired key invalidates earlier entries.
+        // Fetch the keys' entries in a second pass, because a lookup that removes an expired key invalidates the entries fetched before it.
         for (int i = 0; i < count; i++)
         {
             entries[i] = context.LookupQuiet(context.Args[firstKey + i]);
@@ -67,7 +67,7 @@ internal readonly ref struct SetOperands
         return true;
     }
 
-    /// <summary>Whether the key at this index is missing.</summary>
+    /// <summary>Whether the key of the operand set at this index does not exist.</summary>
     public bool IsMissing(int index) => !_entries[index].Exists;
 
     /// <summary>The operand set at an index, whose key must exist.</summary>

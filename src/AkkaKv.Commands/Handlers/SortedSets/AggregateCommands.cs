@@ -157,6 +157,6 @@ internal static class AggregateCommands
         return true;
     }
 
-    /// <summary>An infinite score with the weight 0 is 0.</summary>
+    /// <summary>Treats an infinite score multiplied by a weight of 0 as 0 instead of NaN.</summary>
     private static double ZeroIfNaN(double weighted) => double.IsNaN(weighted) ? 0 : weighted;
 }

@@ -48,7 +48,7 @@ internal ref struct RangeRequest
     /// <summary>Whether the range is returned in descending order.</summary>
     public bool Downwards { get; private set; }
 
-    /// <summary>The offset of LIMIT.</summary>
+    /// <summary>The offset argument of LIMIT: how many members of the range to skip.</summary>
     public readonly long Offset => _offset;
 
     /// <summary>WITHSCORES: the reply includes the members' scores.</summary>
@@ -112,7 +112,7 @@ internal ref struct RangeRequest
         return request.IsConsistent(context) && request.TryReadEnds(context, firstEnd);
     }
 
-    /// <summary>The ranks of the requested elements.</summary>
+    /// <summary>Returns the range of ranks that this request selects in the given sorted set.</summary>
     public readonly RankRange In(SortedSetView view)
     {
         if (Kind == RangeKind.Rank)

@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Handlers.SortedSets;
 /// <summary>Writes sorted set members to a reply. Members with scores form one flat array in RESP2, and an array of pairs in RESP3.</summary>
 internal static class SortedSetReplies
 {
-    /// <summary>Begins an array of <paramref name="count"/> members.</summary>
+    /// <summary>Writes the header of a reply array for <paramref name="count"/> sorted set members, with or without their scores.</summary>
     public static void BeginMembers(this CommandContext context, long count, bool withScores) =>
         context.Reply.Array(withScores && context.Reply.RespVersion == 2 ? count * 2 : count);
 

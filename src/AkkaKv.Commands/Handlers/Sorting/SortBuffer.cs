@@ -3,14 +3,14 @@ namespace AkkaKv.Commands.Handlers.Sorting;
 /// <summary>A slice of a <see cref="SortBuffer"/>. <c>default</c> means a missing value, which differs from an empty one.</summary>
 internal readonly struct SortBufferSlice(byte[] chunk, int offset, int length)
 {
-    /// <summary>Whether the sort text exists, as opposed to a missing value.</summary>
+    /// <summary>Whether the slice holds a SORT element or weight, possibly empty; false for a missing value.</summary>
     public bool Exists => chunk is not null;
 
     /// <summary>The bytes of the copied element or weight.</summary>
     public ReadOnlySpan<byte> Bytes => chunk.AsSpan(offset, length);
 }
 
-/// <summary>Copies of elements and weights that outlive the lookups of a SORT, in a few large arrays instead of one for each.</summary>
+/// <summary>Holds SORT's copies of elements and weights, which must stay valid across later key lookups. The copies share a few large arrays instead of having one array each.</summary>
 internal sealed class SortBuffer
 {
     private const int FirstChunk = 1024;

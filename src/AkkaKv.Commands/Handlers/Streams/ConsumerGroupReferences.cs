@@ -8,10 +8,10 @@ internal enum PendingEntryDeletionPolicy
     /// <summary>No option was given, which means <see cref="Keep"/>.</summary>
     None,
 
-    /// <summary>KEEPREF: the entry is deleted and stays pending.</summary>
+    /// <summary>KEEPREF: the stream entry is deleted, but its id stays in the consumer groups' pending lists.</summary>
     Keep,
 
-    /// <summary>DELREF: the entry is deleted and stops being pending.</summary>
+    /// <summary>DELREF: the stream entry is deleted, and its id is removed from the consumer groups' pending lists.</summary>
     Delete,
 
     /// <summary>ACKED: the entry is deleted only if every group has read and acknowledged it.</summary>

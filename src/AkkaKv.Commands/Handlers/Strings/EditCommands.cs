@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Strings;
 /// <summary>APPEND and SETRANGE, which change part of a string value.</summary>
 internal static class EditCommands
 {
-    /// <summary>APPEND key value: the new length.</summary>
+    /// <summary>APPEND key value: appends to a string, and replies with its new length.</summary>
     public static void Append(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
@@ -31,7 +31,7 @@ internal static class EditCommands
         }
     }
 
-    /// <summary>SETRANGE key offset value: the length afterwards; a gap is filled with zero bytes.</summary>
+    /// <summary>SETRANGE key offset value: overwrites part of a string, filling any gap with zero bytes, and replies with the string's new length.</summary>
     public static void SetRange(CommandContext context)
     {
         if (!context.TryReadInteger(2, out long offset))

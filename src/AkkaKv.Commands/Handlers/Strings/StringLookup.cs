@@ -20,9 +20,7 @@ internal static class StringLookup
         return context.IsStringOrMissing(entry);
     }
 
-    /// <summary>
-    /// The maximum value length in bytes: proto-max-bulk-len, because a longer value could not be sent. That setting does not limit a master's commands.
-    /// </summary>
+    /// <summary>The maximum length of a string value in bytes. For clients it is proto-max-bulk-len, because a longer value could not be sent. That setting does not apply to commands replicated from a master.</summary>
     public static long SizeLimit(this CommandContext context) =>
         context.IsReplicated ? Database.MaxLength : context.Settings.ProtoMaxBulkLength;
 
@@ -47,7 +45,7 @@ internal static class StringLookup
         return entry;
     }
 
-    /// <summary>As <see cref="StoreString"/> for a key that keeps its expiry; <paramref name="found"/> is the result of the lookup just before.</summary>
+    /// <summary>Like <see cref="StoreString"/>, but the key keeps its expiry. <paramref name="found"/> must be the result of looking up the key immediately before.</summary>
     public static Entry UpdateString(this CommandContext context, ReadOnlySpan<byte> key, Entry found, ReadOnlySpan<byte> value)
     {
         if (!context.Database.TryOverwriteString(found, value))
@@ -60,7 +58,7 @@ internal static class StringLookup
         return found;
     }
 
-    /// <summary>Like <see cref="StoreString"/> for a value that does not derive from the old one (SET, but not INCR). The key counts as overwritten.</summary>
+    /// <summary>Like <see cref="StoreString"/>, but for a value that is not derived from the old value (as with SET, unlike INCR). Keyspace notifications report the key as overwritten.</summary>
     public static Entry ReplaceString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
         DataType? before = context.TypeAt(context.Database, key);

@@ -10,7 +10,7 @@ namespace AkkaKv.Commands.Handlers.VectorSets;
 /// <summary>VSIM key ELE|FP32|VALUES vector [option …].</summary>
 internal static class SimilarityCommand
 {
-    /// <summary>The default of FILTER-EF, for each result that is asked for.</summary>
+    /// <summary>The default of VSIM's FILTER-EF option is this number times the number of requested results.</summary>
     private const int EffortPerResult = 100;
 
     // The limits of a short VSIM search, which takes a millisecond or two and allocates nothing.
@@ -44,18 +44,14 @@ internal static class SimilarityCommand
             count, (int)Math.Clamp(options.Ef, count, set.Count),
             !options.HasFilter ? long.MaxValue : options.Effort > 0 ? options.Effort : (long)count * EffortPerResult, options.IsExact);
 
-        // Clients with tracking are answered at once. If the key changed during an incremental search, the invalidation would arrive before the reply that it
-        // invalidates.
+        // For a client with CLIENT TRACKING, run the whole search without yielding. Otherwise the key could change during the search, and the invalidation would arrive before the reply that it invalidates.
         if (!TryAnswerAtOnce(context, set, query, limits, options, mustBeShort: context.MayWait && context.Session.Tracking is null))
         {
             IncrementalSimilaritySearch.Start(context, set, query, limits, options);
         }
     }
 
-    /// <summary>
-    /// Runs VSIM without pausing for other requests. Returns false if only a short search is allowed and this one is too long; a filter's cost is known only by
-    /// running it.
-    /// </summary>
+    /// <summary>Runs VSIM to completion without yielding to other requests. Returns false if <c>mustBeShort</c> is set and the search takes too long, which with a filter may turn out only while it runs.</summary>
     private static bool TryAnswerAtOnce(
         CommandContext context, VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, in SimilarityOptions options, bool mustBeShort)
     {
@@ -120,7 +116,7 @@ internal static class SimilarityCommand
             return false;
         }
 
-        // As in Redis, a query vector that already has the set's stored dimensions is not projected again.
+        // As in Redis, the vector set's dimension reduction (REDUCE) is not applied to a query vector that already has the reduced number of dimensions.
         if (query.Length != shape.Dimensions)
         {
             if (!(shape.ProjectedFrom == 0 ? context.RefuseDimensions(query.Length, shape) : context.RequireProjectable(query.Length, shape)))

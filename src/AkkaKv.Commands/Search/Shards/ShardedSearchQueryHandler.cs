@@ -54,7 +54,7 @@ internal static class ShardedSearchQueryHandler
         }
         catch (SearchException e)
         {
-            // The router compares fingerprints to tell a bad query from a differing definition on this shard.
+            // Send the fingerprint of this shard's index definition with the error, so that the router can tell an invalid query from a definition that differs between shards.
             WriteHead(context.Reply, fingerprint, nextStage: "", slots);
             context.Reply.Error(e.Message);
             return;
@@ -120,9 +120,7 @@ internal static class ShardedSearchQueryHandler
         }
     }
 
-    /// <summary>
-    /// Merges the partial results of all shards into the client's reply. A cursor's id includes a slot of this shard, by which routers find the cursor.
-    /// </summary>
+    /// <summary>Merges the partial results of all shards into the client's reply. If the query opens a cursor, the cursor id includes one of this shard's hash slots, so that routers can find the cursor's shard.</summary>
     private static void Merge(CommandContext context, ClusterState cluster, QueryStage stage, IQueryRequest request)
     {
         SearchedSlots.RequireAny(cluster);

@@ -5,10 +5,10 @@ namespace AkkaKv.Keyspace.Values.CountMinSketches;
 /// <summary>A sketch that takes part in a merge, and the factor of its counters.</summary>
 public readonly record struct WeightedSketch(Entry Entry, long Weight);
 
-/// <summary>Changes a count-min sketch. Its size never changes, so entries stay valid.</summary>
+/// <summary>Modifies a count-min sketch in place. The sketch's size never changes, so references to its keyspace entry stay valid.</summary>
 public readonly ref struct CountMinEditor
 {
-    // A merge sums this many counters at a time, so that it needs no second sketch and reads each source in order.
+    // How many counters a merge of count-min sketches sums at a time. Working in chunks avoids a temporary sketch and reads each source sketch sequentially.
     private const int MergeStride = 256;
 
     private readonly ValueLocation _location;
@@ -18,7 +18,7 @@ public readonly ref struct CountMinEditor
 
     private CountMinView View => new(_location.Entry);
 
-    /// <summary>Adds a new key with an empty sketch of dimensions that <see cref="CountMinView.Allows"/>.</summary>
+    /// <summary>Adds a new key with an empty count-min sketch. The width and depth must be accepted by <see cref="CountMinView.Allows"/>.</summary>
     public static CountMinView Create(Database database, ReadOnlySpan<byte> key, int width, int depth)
     {
         var sketch = new CountMinView(ZeroFilledSketchAllocator.Create(database, key, DataType.CountMin, CountMinView.SizeOf(width, depth)).Entry);

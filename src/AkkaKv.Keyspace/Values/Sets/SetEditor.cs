@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Values.Sets;
 /// </summary>
 public readonly unsafe ref struct SetEditor
 {
-    // Whatever set-max-listpack-entries says, a listpack stays below the 65,535 entries that its header can count.
+    // The maximum number of members in a set stored as a listpack, regardless of set-max-listpack-entries. It stays below the 65,535 entries that a listpack's header can count.
     private const int PackedCountLimit = ushort.MaxValue - 1;
 
     // The size of the stack buffer for converting an intset to a listpack; enough at the default limits.
@@ -26,10 +26,10 @@ public readonly unsafe ref struct SetEditor
         _location = location;
     }
 
-    /// <summary>The set as it is now, valid until the next change.</summary>
+    /// <summary>A read-only view of the set being edited, valid until the set next changes.</summary>
     public SetView View => new(_location.Block, _location.Hasher);
 
-    /// <summary>The current entry of the set's key.</summary>
+    /// <summary>The keyspace entry that currently holds the set being edited.</summary>
     public Entry Entry => _location.Entry;
 
     private SetRoot* Root => (SetRoot*)_location.Address;

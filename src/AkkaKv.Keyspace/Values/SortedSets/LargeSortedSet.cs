@@ -9,13 +9,13 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// A large sorted set: a hash table finds an element by its member, and a B+ tree with subtree counts keeps the elements in order. This struct is only a
 /// handle; the sorted set's state is in native memory.
 /// </summary>
-/// <remarks>A sorted set that is only read needs no heap, and one that is only enumerated needs no hash function.</remarks>
+/// <remarks>The heap may be null if the sorted set is only read, and the hasher may be null if the sorted set is only enumerated.</remarks>
 internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? heap, KeyHasher? hasher)
 {
     /// <summary>Frees about as many of the sorted set's elements as the budget allows. Returns true when only the sorted set's header is left.</summary>
     public static bool FreeSome(SortedSetRoot* root, NativeHeap heap, ref int budget)
     {
-        // The table is freed after its elements and is never searched, so it needs no hasher.
+        // The hash table is only being freed here, never searched, so it needs no hasher.
         var table = new HashTable(&root->Table, heap, hasher: null);
         return new OrderStatisticTree(&root->Tree, heap).FreeSome(ref budget) && table.FreeSome(static (_, _) => { }, ref budget);
     }
@@ -44,7 +44,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
     /// <summary>Finds a member's block in the sorted set; a null block if the member is missing.</summary>
     public EntryBlock Find(ReadOnlySpan<byte> member) => Table.Find(member, Table.Hash(member)).Entry;
 
-    /// <summary>Reads the score from a sorted set member's block.</summary>
+    /// <summary>Reads a sorted set member's score from the memory block that stores the member.</summary>
     public static double ScoreOf(EntryBlock element) => Unsafe.ReadUnaligned<double>(element.ValueAddress);
 
     /// <summary>Adds a new member to the sorted set.</summary>

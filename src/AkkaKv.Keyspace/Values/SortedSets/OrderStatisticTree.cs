@@ -4,17 +4,11 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>
-/// The elements of a large sorted set in order: a B+ tree whose branches count what is below them, so that an element by rank and the rank of
-/// an element cost O(log n) like everything else. It holds addresses of the elements' blocks and does not own them.
-/// </summary>
-/// <remarks>
-/// A change splits or refills each node before descending into it, so it never goes back up and nodes need no parent pointers. Elements added in order fill the
-/// nodes completely; in random order, to about four fifths.
-/// </remarks>
+/// <summary>Keeps the elements of a large sorted set in order. It is a B+ tree whose inner nodes count the elements in each subtree, so finding an element by rank and finding an element's rank both take O(log n). The tree stores pointers to the elements and does not own them.</summary>
+/// <remarks>An insertion or removal splits or refills each tree node before descending into it, so it never has to go back up, and the nodes need no parent pointers. Nodes end up completely full if elements are added in sorted order, and about 80% full if they are added in random order.</remarks>
 internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap heap)
 {
-    // The maximum height of the B+ tree. 32 to the 12th power is far more elements than any memory holds.
+    // The maximum height of the B+ tree. A tree of this height would hold about 32^12 elements, far more than fit in any memory.
     private const int MaxHeight = 12;
 
     // The successive capacities of a small B+ tree's single leaf as it grows. At each capacity, the leaf and its header exactly fill one of the allocator's
@@ -97,10 +91,7 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
         Insert(newScore, element);
     }
 
-    /// <summary>
-    /// Frees the elements' blocks and the nodes from the end until nothing is left (then the result is true) or the budget of elements is used up;
-    /// after that the tree may only be freed further.
-    /// </summary>
+    /// <summary>Frees the B+ tree incrementally, starting with its last element, until the budget is used up. Returns true if nothing is left. Once this has been called, the only valid use of the tree is to continue freeing it.</summary>
     /// <param name="budget">How many elements may be freed; reduced by the work done.</param>
     /// <param name="ownsElements">Whether the elements' blocks are freed along with the tree's nodes.</param>
     public bool FreeSome(ref int budget, bool ownsElements = true)
@@ -125,7 +116,7 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
                 node->Remove(node->Count - 1);
             }
 
-            // Free a branch together with its last child.
+            // Free the B+ tree's leaf if it is now empty, and then each ancestor that has lost its last child.
             while (node != null && node->Count == 0)
             {
                 node->Free(heap);
@@ -168,7 +159,7 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
             node = node->ChildAt(index)->Child;
         }
 
-        // Find the insertion index only after making room, because that step may run out of memory.
+        // Update the subtree counts only after every tree node on the path has room for the new element, because making room may run out of memory.
         var position = node->Below(bound);
         while (height-- > 0)
         {

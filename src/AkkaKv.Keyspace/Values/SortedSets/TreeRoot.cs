@@ -2,11 +2,11 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>The state of a <see cref="OrderStatisticTree"/> apart from its nodes. Nothing points to it, so it may move. All zero is an empty tree.</summary>
+/// <summary>The header of an <see cref="OrderStatisticTree"/>: its root pointer and element count. Nothing points to the header, so it may be moved in memory. An all-zero header is an empty tree.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct TreeRoot
 {
-    /// <summary>The topmost node, a leaf or a branch; null if there is no element.</summary>
+    /// <summary>The root node of the B+ tree, which may be a leaf or a branch; null if the tree is empty.</summary>
     public TreeNode* Top;
 
     /// <summary>The number of elements in the tree.</summary>

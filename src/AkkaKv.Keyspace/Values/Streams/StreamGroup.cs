@@ -37,7 +37,7 @@ public readonly unsafe struct StreamGroup
     /// <summary>Number of pending entries that no consumer has.</summary>
     public long NackedCount => State->Nacked.Count;
 
-    /// <summary>The nacked entry that was released first.</summary>
+    /// <summary>Of the group's pending entries that XNACK has released, the one that was released first.</summary>
     public PendingEntry FirstNacked => new(new IdTree(&State->Nacked, null).First);
 
     /// <summary>The number of consumers in the group.</summary>
@@ -77,7 +77,7 @@ public readonly unsafe struct StreamGroup
 /// <summary>A consumer of a group, viewed without copying; valid until it is deleted or the stream's key changes. <c>default</c> stands for none.</summary>
 public readonly unsafe struct StreamConsumer
 {
-    /// <summary>The <see cref="ActiveAtMs"/> of a consumer that has never got an entry.</summary>
+    /// <summary>The value of <see cref="ActiveAtMs"/> for a consumer that has never received a stream entry.</summary>
     public const long NeverActive = -1;
 
     internal StreamConsumer(EntryBlock element)
@@ -111,9 +111,7 @@ public readonly unsafe struct StreamConsumer
     public bool Is(StreamConsumer other) => Element.Address == other.Element.Address;
 }
 
-/// <summary>
-/// A delivery that was not acknowledged, viewed without copying; valid until another one is added or removed. <c>default</c> stands for none.
-/// </summary>
+/// <summary>A view, without copying, of a consumer group's pending entry: a stream entry that was delivered but not acknowledged. It is valid until a pending entry is added or removed. <c>default</c> means no entry.</summary>
 public readonly unsafe struct PendingEntry
 {
     private readonly IdTreeCursor _position;
@@ -141,7 +139,7 @@ public readonly unsafe struct PendingEntry
     /// <summary>The consumer that last received the pending entry, unless XNACK has released the entry.</summary>
     public StreamConsumer Consumer => new(new EntryBlock(State->Consumer));
 
-    /// <summary>The next pending entry in the list where this one was found: the group's, a consumer's or the nacked entries.</summary>
+    /// <summary>The next pending entry in the list that this entry was read from: the group's pending list, a consumer's pending list, or the list of entries released by XNACK.</summary>
     public PendingEntry Next => new(_position.Next);
 
     internal PendingEntryState* State => (PendingEntryState*)_position.Value;

@@ -4,11 +4,11 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>The root of a stream: its nodes, consumer groups, producers and metadata.</summary>
+/// <summary>The header of a Redis stream in memory. It holds the stream's blocks of entries, consumer groups, idempotent producers and metadata.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct StreamRoot
 {
-    /// <summary>The nodes by the ids of their master entries: a <see cref="StreamBlock"/> each.</summary>
+    /// <summary>The blocks that hold the stream's entries (each a <see cref="StreamBlock"/>), indexed by the id of each block's master entry.</summary>
     public IdTreeRoot Nodes;
 
     /// <summary>The consumer groups by name: a <see cref="ConsumerGroupState"/> each.</summary>
@@ -38,9 +38,7 @@ internal unsafe struct StreamRoot
     /// <summary>Bytes of the heap that the stream takes.</summary>
     public long Bytes;
 
-    /// <summary>
-    /// The number under which <see cref="Snapshots.LargeValueSnapshotRegistry"/> lists the snapshots iterating over the stream; 0 if there are none.
-    /// </summary>
+    /// <summary>The id under which <see cref="Snapshots.LargeValueSnapshotRegistry"/> tracks the snapshots that are currently iterating over this stream; 0 if there are none.</summary>
     public uint SnapshotLink;
 
     /// <summary>Frees part of a stream; see <see cref="Types.IMultiBlockValueOperations.FreeSome"/>.</summary>
@@ -70,7 +68,7 @@ internal unsafe struct StreamRoot
             root->Producers = null;
         }
 
-        // Free the pending entries first, within the budget; then the groups and consumers in one go.
+        // First free the consumer groups' pending entries, as far as the budget allows. Then free each group together with all its consumers.
         for (var groups = new TableEnumerator(&root->Groups); groups.MoveNext();)
         {
             if (!ConsumerGroupState.FreePending(ConsumerGroupState.Of(groups.Current), heap, ref budget))
@@ -110,7 +108,7 @@ internal unsafe struct StreamRoot
         target->Bytes = heap.UsedBytes - before;
     }
 
-    /// <summary>Moves a group out of its stream into a new keyless stream, so that it can be freed like a removed stream.</summary>
+    /// <summary>Moves a consumer group out of its stream into a new stream that has no key, so that the group can be freed in the same way as a deleted stream.</summary>
     public static EntryBlock Detach(StreamRoot* stream, EntryBlock group, NativeHeap heap, KeyHasher hasher)
     {
         var entry = EntryBlock.Create(heap, default, sizeof(StreamRoot), sizeof(StreamRoot), expirySpace: false);

@@ -26,7 +26,7 @@ internal struct ValueDigest
         }
     }
 
-    /// <summary>Adds data to the digest, dependent on order.</summary>
+    /// <summary>Mixes data into the digest in such a way that the result depends on the order of the calls.</summary>
     public void Mix(ReadOnlySpan<byte> data)
     {
         Xor(data);

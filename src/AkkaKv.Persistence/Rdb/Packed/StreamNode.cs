@@ -4,10 +4,11 @@ using AkkaKv.Keyspace.Values.Packed;
 namespace AkkaKv.Persistence.Rdb.Packed;
 
 /// <summary>
-/// Checks the listpack of a stream's node:
+/// Validates the listpack that holds one node (a run of entries) of a Redis stream. Its items are:
 /// <code>
-/// master entry: entries, deleted entries, number of fields, the fields' names, 0
-/// entry: flags (1: deleted, 2: fields of the master entry), difference to the node's id (2), [number of fields, names and] values, parts of this entry
+/// master entry: count of live entries, count of deleted entries, field count, field names, 0
+/// each entry: flags (1: deleted, 2: same fields as the master entry), ms and sequence as differences from the master id,
+///   the values (without flag 2: field count, then names and values), count of the entry's preceding items
 /// </code>
 /// </summary>
 internal ref struct StreamNode
@@ -24,8 +25,8 @@ internal ref struct StreamNode
         _at = Listpack.First(listpack);
     }
 
-    /// <summary>Checks a well-formed listpack as a stream node. Each id must be above <paramref name="last"/>, the last live id, which is updated.</summary>
-    /// <remarks>A deleted entry's id is no lower bound, because XSETID lets lower ids follow it.</remarks>
+    /// <summary>Checks that a well-formed listpack is a valid node of a Redis stream. Each entry id must be greater than <paramref name="last"/>, the id of the last non-deleted entry so far, which this method updates.</summary>
+    /// <remarks>Later ids need not be greater than the id of a deleted stream entry, because XSETID allows lower ids to follow it.</remarks>
     /// <returns>The number of entries that are not deleted, or -1 if the node is damaged.</returns>
     public static int Check(ReadOnlySpan<byte> listpack, RdbStreamId master, ref RdbStreamId? last) => new StreamNode(listpack).Check(master, ref last);
 
@@ -69,7 +70,7 @@ internal ref struct StreamNode
 
         isDeleted = (flags & DeletedFlag) != 0;
 
-        // The halves of an id are unsigned, and their differences wrap around, as they did when they were computed.
+        // Both parts of a stream id are stored as differences from the master entry's id. They are unsigned, so the addition must wrap around, as the subtraction did.
         id = new RdbStreamId(unchecked(master.Ms + (ulong)ms), unchecked(master.Sequence + (ulong)sequence));
         var (fields, parts) = (masterFields, masterFields + 3);
         if ((flags & SameFieldsFlag) == 0)

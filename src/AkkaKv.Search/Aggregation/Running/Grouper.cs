@@ -11,7 +11,7 @@ namespace AkkaKv.Search.Aggregation.Running;
 /// </summary>
 internal sealed class Grouper(GroupStageTerminator grouping, AggregationBudget budget) : RowCollector
 {
-    // The fixed cost of a group lookup, in addition to its key's bytes.
+    // The fixed cost of one GROUPBY group lookup, in bytes charged to the query's work budget. The length of the group's key is charged in addition.
     private const int LookupBytes = 256;
 
     private readonly DistinctKeyTable _groups = new(budget);
@@ -20,7 +20,7 @@ internal sealed class Grouper(GroupStageTerminator grouping, AggregationBudget b
     private readonly Value[] _values = new Value[grouping.Columns.Length];
     private readonly ValueReader[] _itemsLeft = new ValueReader[grouping.Columns.Length];
 
-    // Maps the group numbers in the shard result being read to local group numbers.
+    // While a shard's partial GROUPBY result is being merged, maps that shard's group numbers to the local group numbers.
     private readonly ChunkList<int> _groupsOfPart = new(budget);
     private int _groupsOfPartCount;
 
@@ -28,7 +28,7 @@ internal sealed class Grouper(GroupStageTerminator grouping, AggregationBudget b
 
     public override int Count => _groups.Count;
 
-    /// <summary>A row with lists joins a group for each combination of their items.</summary>
+    /// <summary>Adds a row to its group. If the row's GROUPBY properties hold lists, it is added to one group for each combination of the lists' items.</summary>
     public override void Add(RowExpressionContext evaluation)
     {
         for (int i = 0; i < _values.Length; i++)

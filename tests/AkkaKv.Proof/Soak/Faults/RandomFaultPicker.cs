@@ -76,7 +76,7 @@ internal sealed class RandomFaultPicker(SoakTestCluster topology, Random random,
 
     private Fault Kill(NodeProcess victim)
     {
-        // A killed process often stays down until a failover replaces it, and sometimes restarts before its failure is detected.
+        // Choose the downtime so that the killed process often stays down until a failover replaces it, and sometimes restarts before its failure is detected.
         TimeSpan away = Seconds(random.Next(4) == 0 ? 0.1 : 1, 6);
         return new Fault($"kill -9 {victim.Name}, started again after {away.TotalSeconds:0.0} s",
             () => topology.KillAsync(victim), away, () => Do(() => topology.Start(victim)));
@@ -175,7 +175,7 @@ internal sealed class RandomFaultPicker(SoakTestCluster topology, Random random,
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
         {
-            // An operator's request that gets no reply is ignored.
+            // Ignore the failure: a simulated operator's request may get no reply while faults are being injected.
         }
     }
 

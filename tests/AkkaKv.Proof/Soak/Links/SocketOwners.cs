@@ -23,7 +23,7 @@ internal sealed class SocketOwners(Func<IEnumerable<NodeProcess>> nodes)
 
     /// <summary>The name of the process that has the socket with this local port.</summary>
     /// <param name="port">The socket's local port, which other processes may have used earlier.</param>
-    /// <param name="sinceTimestamp">A timestamp at which the process already had the port.</param>
+    /// <param name="sinceTimestamp">A <c>Stopwatch</c> timestamp at which the process already had the port. The cached socket owners are looked up again unless they are newer.</param>
     public string Find(int port, long sinceTimestamp)
     {
         lock (_gate)
@@ -50,7 +50,7 @@ internal sealed class SocketOwners(Func<IEnumerable<NodeProcess>> nodes)
         var byPort = new Dictionary<int, string>();
         foreach (string file in ((string[])["/proc/net/tcp", "/proc/net/tcp6"]).Where(File.Exists))
         {
-            // Fields: number, local address, remote address, state, queues, timer, retransmissions, user, timeout, inode.
+            // The columns of /proc/net/tcp are: number, local address, remote address, state, queues, timer, retransmissions, user, timeout, inode.
             foreach (string[] fields in File.ReadLines(file).Skip(1).Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)))
             {
                 if (fields.Length > 9 && byInode.TryGetValue(fields[9], out string? name))

@@ -7,7 +7,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Backups.Replay;
 
-/// <summary>A command engine whose snapshots and replication stream are recorded in a backup archive.</summary>
+/// <summary>A test shard: a command engine whose snapshots and replication stream are recorded in an in-memory backup archive.</summary>
 internal sealed class RecordedShard(MemoryArchive archive)
 {
     private readonly List<byte> _stream = [];

@@ -6,7 +6,7 @@ using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Commands.Imports;
 
-/// <summary>Keys of other shards' slots are deleted only on proof that their owner has them.</summary>
+/// <summary>Tests that a node deletes keys in another shard's slots only when it has proof that the owning shard has those keys.</summary>
 public sealed class ForeignKeyRemovalTests
 {
     private static readonly SlotMove Other = new("m3", "b", "a", [new SlotRange(16000, 16000)]);
@@ -172,7 +172,7 @@ public sealed class ForeignKeyRemovalTests
         Assert.Equal(1, node.Store[0].Count);
     }
 
-    /// <summary>Creates a master that loaded the key hello from its file and then received these slot maps.</summary>
+    /// <summary>Creates a master that already has the key "hello", as if loaded from its file, and then receives the given slot maps.</summary>
     private static TestNode Loaded(string shard, params SlotMap[] maps)
     {
         TestNode node = NodeOf(shard);

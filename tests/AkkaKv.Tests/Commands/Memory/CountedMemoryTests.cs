@@ -5,7 +5,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Memory;
 
-/// <summary>Which memory counts against maxmemory at the moment of an eviction decision. These tests let no time pass.</summary>
+/// <summary>Tests which memory counts against maxmemory at the moment when eviction is decided. The clock does not advance in these tests.</summary>
 public sealed class CountedMemoryTests : IDisposable
 {
     private const int Megabyte = 1024 * 1024;

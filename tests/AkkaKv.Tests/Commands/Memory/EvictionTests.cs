@@ -34,7 +34,7 @@ public sealed class EvictionTests : IDisposable
     private int CountOf(int count, string prefix = "key:") =>
         Enumerable.Range(0, count).Count(i => _node.Store[0].Find(System.Text.Encoding.ASCII.GetBytes(prefix + i)).Exists);
 
-    /// <summary>Limits the memory to what is in use plus some room.</summary>
+    /// <summary>Sets the eviction policy, and sets maxmemory to the memory currently in use plus <c>room</c> bytes.</summary>
     private void LimitTo(string policy, long room = 0)
     {
         Assert.Equal("OK", _node.Line("CONFIG SET maxmemory 1000gb"));
@@ -383,7 +383,7 @@ public sealed class EvictionTests : IDisposable
         _node.Line("PING");
         long allocated = long.MaxValue;
 
-        // Allow for a one-time allocation, such as a list growing: one run of a thousand evictions without allocation is enough.
+        // Try up to three rounds, to allow for a one-time allocation such as a growing list. The test passes if one round of a thousand evictions allocates nothing.
         for (var round = 0; round < 3 && allocated > 0; round++)
         {
             _node.Replication.DropPropagated();

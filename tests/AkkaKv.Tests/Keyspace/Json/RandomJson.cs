@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace AkkaKv.Tests.Keyspace.Json;
 
-/// <summary>Random JSON values, with the lengths and numbers at which the binary form changes.</summary>
+/// <summary>Generates random JSON values, favouring the lengths and numbers at which the internal binary encoding switches format.</summary>
 internal static class RandomJson
 {
     private static readonly int[] Lengths = [0, 1, 7, 8, 9, 30, 126, 127, 128, 600];

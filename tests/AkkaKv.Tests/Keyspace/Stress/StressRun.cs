@@ -14,7 +14,7 @@ internal sealed class StressRun : IDisposable
     private const int Databases = 3;
     private const long HorizonMs = 2000;
 
-    /// <summary>The types that have a plain collection as their model.</summary>
+    /// <summary>The data types whose expected contents the test can keep in an ordinary .NET collection: all except the module types.</summary>
     private static readonly DataType[] Types = [.. Enum.GetValues<DataType>().Where(type => ValueTypes.Of(type) is not ModuleOperations)];
 
     private readonly Random _random;
@@ -272,7 +272,7 @@ internal sealed class StressRun : IDisposable
 
         while (_store.ReclaimSome(1000))
         {
-            // Large values are freed bit by bit.
+            // Repeat until done, because large values are freed incrementally.
         }
 
         Assert.Equal(0, _store.UsedMemory);

@@ -43,7 +43,7 @@ internal sealed class FailingFile : IAofFile
         }
     }
 
-    /// <summary>The bytes that survive the end of the process.</summary>
+    /// <summary>All bytes written to the file, fsynced or not. They survive a process crash, but not necessarily a power loss.</summary>
     public byte[] Written
     {
         get

@@ -23,7 +23,7 @@ internal sealed class AggregationFixture : IDisposable
 
     public static Arguments ArgumentsOf(string line) => new OwnedArguments([.. Split(line).Select(Encoding.Latin1.GetBytes)]).View;
 
-    /// <summary>A vector of one small whole number. Its bytes are quoted, because one may be a blank.</summary>
+    /// <summary>Encodes a one-dimensional FLOAT64 vector as a command argument. It is wrapped in backticks, because one of its bytes may be a space.</summary>
     public static string Vector(int component) => $"`{Encoding.Latin1.GetString(BitConverter.GetBytes(component + 0.0))}`";
 
     /// <summary>Runs all steps of an aggregation, and parses the reply that they have written.</summary>
@@ -37,7 +37,7 @@ internal sealed class AggregationFixture : IDisposable
         return value;
     }
 
-    /// <summary>A reply of RESP2 as "count: name=value name=[item item]; …".</summary>
+    /// <summary>Formats a RESP2 aggregation reply as "count: name=value name=[item item]; …".</summary>
     public static string Show(RespValue reply) => $"{reply[0].Integer}: " + string.Join("; ", reply.Items.Skip(1).Select(row =>
         string.Join(' ', row.Items.Chunk(2).Select(pair => $"{pair[0].Text}={ShowValue(pair[1])}"))));
 

@@ -31,7 +31,7 @@ internal sealed class RedisSentinelTestDriver
 
     public IEnumerable<SendCommand> Sent(string command) => Effects.OfType<SendCommand>().Where(send => send.Arguments[0] == command);
 
-    /// <summary>Runs the first step, and opens the link to the master.</summary>
+    /// <summary>Runs the sentinel monitor's first timer tick, and opens its link to the master.</summary>
     public RedisSentinelTestDriver Settle() => Feed(MonitorTimerElapsed.Instance).OpenLinkTo(7001);
 
     public RedisSentinelTestDriver OpenLinkTo(int port)
