@@ -65,7 +65,7 @@ internal static partial class ConfigurationLoader
 
     /// <summary>Loads and validates settings that a host application passes instead of files, environment and command line.</summary>
     /// <param name="disk">The disk that holds the configured files and the node's directory.</param>
-    /// <param name="given">Path and text of each setting, and where it was given.</param>
+    /// <param name="given">The settings to load, each with its path, its value as text, and a description of where it came from.</param>
     public static LoadedConfiguration Load(IDisk disk, IEnumerable<(string Path, string? Text, string Where)> given)
     {
         var problems = new List<string>();

@@ -1,6 +1,6 @@
 namespace AkkaKv.Hocon;
 
-/// <summary>One part of a value: a text, an array, an object or a substitution.</summary>
+/// <summary>One element of a HOCON value: a string, an array, an object or a substitution.</summary>
 public interface IHoconElement
 {
     /// <summary>True if the element is a text.</summary>

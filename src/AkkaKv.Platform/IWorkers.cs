@@ -21,7 +21,7 @@ public interface IWorkers
     /// piece of work of its own, and a message that a step posts is never handled inside that step.
     /// </summary>
     /// <param name="name">The thread's name.</param>
-    /// <param name="step">Does the next part of the worker's job, and returns when the following step is to run.</param>
+    /// <param name="step">A callback that does the next part of the worker's job. Its return value says when to call it again.</param>
     IWorker StartWorker(string name, Func<WorkerNextStep> step);
 
     /// <summary>Runs short work once after a delay. Disposing the result cancels it.</summary>

@@ -8,7 +8,7 @@ public sealed record SecretPair(string Current, string Previous = "")
     /// <summary>The value that stands for no secret being set.</summary>
     public static SecretPair None { get; } = new("");
 
-    /// <summary>Whether there is a secret.</summary>
+    /// <summary>Whether a current secret is set.</summary>
     public bool IsSet => Current.Length > 0;
 
     /// <summary>The distinct secrets that are valid, the current secret first. Each read allocates a list.</summary>

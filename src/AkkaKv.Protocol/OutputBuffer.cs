@@ -10,10 +10,7 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public sealed class OutputBuffer : IBufferWriter<byte>
 {
-    /// <summary>
-    /// Writes of at least this length get their own segments from <see cref="LargeArrayPool"/>, each up to <see cref="LargeSegmentMax"/> long. They would drain
-    /// the pool of small segments, or make it too large.
-    /// </summary>
+    /// <summary>Writes of at least this length get their own segments from <see cref="LargeArrayPool"/>, each up to <see cref="LargeSegmentMax"/> long. With ordinary small segments, such writes would exhaust the segment pool or make it too large.</summary>
     private const int LargeWriteMin = 256 * 1024;
 
     private const int LargeSegmentMax = 1024 * 1024;
@@ -230,7 +227,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         Append(first);
     }
 
-    /// <summary>Appends the runs of bytes to <paramref name="list"/> for a scatter send, at most <paramref name="segmentsMax"/> of them.</summary>
+    /// <summary>Adds the buffer's non-empty segments to <paramref name="list"/> for a scatter-gather send, at most <paramref name="segmentsMax"/> of them.</summary>
     public void AddSegmentsTo(IList<ArraySegment<byte>> list, int segmentsMax = int.MaxValue)
     {
         for (OutputSegment? segment = _head; segment is not null && segmentsMax > 0; segment = segment.Next)
@@ -285,7 +282,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         return before;
     }
 
-    /// <summary>Writes <paramref name="bytes"/> where <see cref="OpenGap"/> was called.</summary>
+    /// <summary>Fills the gap that <see cref="OpenGap"/> reserved in the output buffer with <paramref name="bytes"/>.</summary>
     internal void FillGap(OutputSegment gap, ReadOnlySpan<byte> bytes)
     {
         bytes.CopyTo(gap.Bytes.AsSpan(gap.End));

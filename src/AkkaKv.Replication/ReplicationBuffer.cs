@@ -37,7 +37,7 @@ public sealed class ReplicationBuffer
     private int _overrunCount;
     private long _sizeMax = DefaultSizeMax;
 
-    /// <summary>The number of blocks, from the oldest on, that a reader can still access after it was cut off for lagging.</summary>
+    /// <summary>How many of the oldest backlog blocks may still be read by a reader that was cut off for lagging.</summary>
     private int _reachableCount;
 
     /// <summary>The minimum history to keep, in bytes (repl-backlog-size). Lowering it frees memory at once.</summary>
@@ -135,7 +135,7 @@ public sealed class ReplicationBuffer
         }
     }
 
-    /// <summary>True if the byte after <paramref name="offset"/> can be delivered from the history, now or when it comes.</summary>
+    /// <summary>Whether a reader can continue from the backlog after <paramref name="offset"/>: the next byte is either still in the backlog or the next to be appended.</summary>
     public bool Covers(long offset) => _head is not null && offset >= _head.Start && offset <= EndOffset;
 
     /// <summary>Opens a cursor that reads the replication stream after <paramref name="offset"/>.</summary>
@@ -194,10 +194,7 @@ public sealed class ReplicationBuffer
         Trim();
     }
 
-    /// <summary>
-    /// Drops history beyond <see cref="SizeMax"/>. Appending does this automatically. Call it periodically to also free history that a reader was holding
-    /// during the last append.
-    /// </summary>
+    /// <summary>Shrinks the replication backlog to <see cref="SizeMax"/>. Appending does this automatically, but call it periodically too, to free data that a reader still needed at the last append.</summary>
     public void Trim()
     {
         while (_head is not null && _head != _tail && HistoryLength - _head.Length >= _sizeMax)
@@ -211,9 +208,7 @@ public sealed class ReplicationBuffer
         }
     }
 
-    /// <summary>
-    /// Cuts off the cursors that need the block and exceed their lag limit. Returns false if a cursor within its limit still needs the block.
-    /// </summary>
+    /// <summary>Cuts off the readers that still need this block of the replication backlog but are over their lag limit. Returns false if a reader within its limit still needs the block.</summary>
     private bool CutOffReadersOf(ReplicationBlock block)
     {
         for (var index = _cursors.Count - 1; index >= 0; index--)
@@ -250,8 +245,7 @@ public sealed class ReplicationBuffer
         _head = block.Next;
         _blockCount--;
 
-        // A cut-off reader may not have noticed yet, and may still be sending from this block or walking to the next ones. The blocks that it can reach are not
-        // reused until it is released.
+        // A reader that was cut off for lagging may not have noticed yet, and may still be sending from this backlog block or the following ones. Do not reuse the blocks that it can reach until the reader is released.
         if (_reachableCount > 0)
         {
             _reachableCount--;

@@ -9,16 +9,16 @@ public enum FullSyncReason
     /// <summary>The replica has another replication id.</summary>
     OtherHistory,
 
-    /// <summary>The replica has the history from before the promotion, but more of it than the promoted node had.</summary>
+    /// <summary>The replica has the previous master's replication id, but its offset is beyond the offset at which this node was promoted.</summary>
     BeyondSecondOffset,
 
     /// <summary>The bytes that the replica needs are no longer, or not yet, in the backlog.</summary>
     OutsideBacklog,
 
-    /// <summary>The replica has another hash seed, so clients' SCAN cursors would not be valid there.</summary>
+    /// <summary>The replica's hash seed differs from the master's, so SCAN cursors from the master would not be valid on the replica.</summary>
     OtherHashSeed,
 
-    /// <summary>The bytes that the replica needs hold a command that it does not understand.</summary>
+    /// <summary>The part of the backlog that the replica needs contains a command that the replica does not support.</summary>
     UnknownCommandInBacklog,
 }
 

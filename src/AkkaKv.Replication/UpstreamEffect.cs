@@ -16,7 +16,7 @@ public abstract record UpstreamEffect
     /// <summary>Connect to the master.</summary>
     public sealed record ConnectToMaster(string Host, int Port) : UpstreamEffect;
 
-    /// <summary>Close the connection, or give up making it. No <see cref="UpstreamInput.DisconnectedFromMaster"/> is expected for it.</summary>
+    /// <summary>Close the connection to the master, or abort the attempt to connect. The host need not report <see cref="UpstreamInput.DisconnectedFromMaster"/> afterwards.</summary>
     public sealed record DisconnectFromMaster : UpstreamEffect
     {
         public static readonly DisconnectFromMaster Instance = new();
@@ -25,12 +25,12 @@ public abstract record UpstreamEffect
     /// <summary>Send these bytes to the master.</summary>
     public sealed record SendBytesToMaster(ReadOnlyMemory<byte> Bytes) : UpstreamEffect;
 
-    /// <summary>A snapshot is coming that has the master's history up to an offset: prepare to load it beside the present data.</summary>
+    /// <summary>The master is about to send a snapshot taken at the given replication offset. Prepare to load it while keeping the current data.</summary>
     /// <param name="Id">The id of the master's history.</param>
     /// <param name="Offset">The master's replication offset at the moment of the snapshot.</param>
     public sealed record BeginSnapshotLoad(ReplicationId Id, long Offset) : UpstreamEffect
     {
-        /// <summary>The epoch of a master that leads a quorum, whose data include every acknowledged write; otherwise 0.</summary>
+        /// <summary>The master's epoch if it leads a quorum, which guarantees that its snapshot has every acknowledged write; otherwise 0.</summary>
         public long MasterEpoch { get; init; }
     }
 
@@ -52,7 +52,7 @@ public abstract record UpstreamEffect
     /// <summary>The master has accepted a partial resynchronisation under this replication id (none: the id did not change).</summary>
     public sealed record ResumePartialResync(ReplicationId Id) : UpstreamEffect;
 
-    /// <summary>The node that was asked to take over has done so, or refuses; it is not asked again.</summary>
+    /// <summary>The target of a planned failover has accepted or refused to become master. The request is not sent again.</summary>
     public sealed record FailoverAnswered(bool Accepted) : UpstreamEffect;
 
     /// <summary>The replication stream has begun: bytes that <see cref="UpstreamLink.Receive"/> does not consume are commands.</summary>

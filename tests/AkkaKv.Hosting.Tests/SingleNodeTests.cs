@@ -177,7 +177,7 @@ public sealed class SingleNodeTests
             }
             catch (IOException)
             {
-                // The thread has ended meanwhile.
+                // The thread exited after it was listed, so its name can no longer be read.
                 continue;
             }
 

@@ -43,8 +43,7 @@ internal sealed class DowningActor : HandlerActor
     {
         var (self, interval) = (Self, TimeSpan.FromMilliseconds(CheckIntervalMs));
 
-        // Reachability is checked on the scheduler's thread, so the downing actor is not woken while all members are reachable. One extra check resets the
-        // downing policy's timers.
+        // Reachability is checked on the scheduler's thread, so the downing actor is not woken while all members are reachable. The actor is woken once more after the last member becomes reachable again, to reset the downing policy's timers.
         _looking = Context.System.Scheduler.Advanced.ScheduleRepeatedlyCancelable(interval, interval, () =>
         {
             if (_sawUnreachable || _cluster.State.Unreachable.Count > 0)
@@ -59,7 +58,7 @@ internal sealed class DowningActor : HandlerActor
 
     private void OnCheck()
     {
-        // Time in which this process was paused does not count: it could not receive messages.
+        // Cap the elapsed time, so that a pause of this process does not count towards downing a member: the process could not receive messages while paused.
         var now = Environment.TickCount64;
         var elapsedMs = Math.Min(now - _lookedAt, 2 * CheckIntervalMs);
         _lookedAt = now;
@@ -90,10 +89,7 @@ internal sealed class DowningActor : HandlerActor
         }
     }
 
-    /// <summary>
-    /// The leader is the first reachable member, and every member is reachable in its own view. So all members before the leader also consider themselves the
-    /// leader.
-    /// </summary>
+    /// <summary>Tells the cluster leaders which members marked unreachable are known to be alive. The leader is the first reachable member, but each member sees itself as reachable, so all members ordered before the leader also consider themselves leader and are told too.</summary>
     private void ReportReached(ClusterEvent.CurrentClusterState state)
     {
         List<int> uids = [.. state.Unreachable.Where(member => HasSeenGossip(member, state)).Select(member => member.UniqueAddress.Uid)];

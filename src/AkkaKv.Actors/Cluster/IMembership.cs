@@ -26,7 +26,7 @@ internal interface IMembership
     /// <param name="actorName">The target actor's name below <c>/user</c>.</param>
     ICanTell At(Address address, string actorName);
 
-    /// <summary>Returns the target to which replies to a message's sender are sent. Replies stay in order with other messages to the sender's node.</summary>
+    /// <summary>Returns where to send replies to the given sender, so that they stay in order with other messages to the sender's node.</summary>
     ICanTell At(IActorRef sender) => sender;
 }
 

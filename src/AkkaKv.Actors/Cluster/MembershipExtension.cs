@@ -9,7 +9,7 @@ internal static class MembershipExtension
     public static IMembership GetMembership(this IActorContext context) =>
         context.System.TryGetExtension<MembershipHolder>(out var holder) ? holder.Membership : new AkkaMembership((ExtendedActorSystem)context.System);
 
-    /// <summary>Sets the membership of a new actor system, before any of our actors is started in it.</summary>
+    /// <summary>Sets the cluster membership implementation of a new actor system. Call it before any AkkaKv actor is started in that system.</summary>
     public static void UseMembership(this ActorSystem system, IMembership membership) => system.RegisterExtension(new MembershipExtensionId(membership));
 
     private sealed record MembershipHolder(IMembership Membership) : IExtension;

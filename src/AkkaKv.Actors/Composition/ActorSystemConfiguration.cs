@@ -13,7 +13,7 @@ internal static class ActorSystemConfiguration
     /// <summary>The dispatcher of the keyspace actor.</summary>
     public const string KeyspaceDispatcher = "akkakv.keyspace-dispatcher";
 
-    /// <summary>The dispatcher of a sentinel's monitors, and of other actors that never wait.</summary>
+    /// <summary>The Akka dispatcher for a sentinel's actors that monitor masters, and for other actors that never block.</summary>
     public const string MonitorDispatcher = "akkakv.monitor-dispatcher";
 
     /// <summary>The dispatcher of a sentinel's actor.</summary>

@@ -16,16 +16,13 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
 {
     private static readonly long Beat = TimeSpan.FromMilliseconds(50).Ticks;
 
-    /// <summary>
-    /// The delay that the scheduler adds to its wake-ups at multiples of 50 ms, so that all aligned timers fire in one wake-up. Timers count whole
-    /// milliseconds, so they can fall due this much after the multiple.
-    /// </summary>
+    /// <summary>How long after each multiple of 50 ms the scheduler wakes up. Timers are set in whole milliseconds and can fall due slightly after the multiple, so this delay lets them all fire in one wake-up.</summary>
     private static readonly long Lag = TimeSpan.FromMilliseconds(1.25).Ticks;
 
     /// <summary>The interval at which a periodic timer still fires while <see cref="IsIdle"/> says that it has no work.</summary>
     private static readonly long IdleInterval = TimeSpan.FromSeconds(4).Ticks;
 
-    /// <summary>Batched heartbeats are flushed after this many scheduler entries have run, even if more entries are due.</summary>
+    /// <summary>The maximum number of due timers that the scheduler runs before it sends the heartbeats batched so far.</summary>
     private const int BatchLengthMax = 128;
 
     private readonly PriorityQueue<ScheduledTimer, long> _entries = new();
@@ -48,7 +45,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
     /// <inheritdoc/>
     public override TimeSpan HighResMonotonicClock => Monotonic();
 
-    /// <summary>Decides from its receiver and interval whether a periodic message can be skipped now.</summary>
+    /// <summary>A callback that decides, from a periodic message's receiver and interval, whether the scheduler may skip sending that message now.</summary>
     internal Func<ICanTell, TimeSpan, bool>? IsIdle { get; set; }
 
     /// <inheritdoc/>
@@ -121,10 +118,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
         }
     }
 
-    /// <summary>
-    /// Rounds a due time up to the next aligned wake-up time. Processes on one machine share the clock and therefore these times, so a node's timers fire when
-    /// the sentinels' PINGs wake it anyway.
-    /// </summary>
+    /// <summary>Rounds a timer's due time up to the next aligned wake-up time. Processes on one machine share a clock and so use the same wake-up times. A node's timers therefore fire when the sentinels' PINGs would wake it anyway.</summary>
     private static long OnBeat(long dueTicks, long beat) => (((dueTicks - Lag + beat - 1) / beat) * beat) + Lag;
 
     /// <summary>
@@ -154,7 +148,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
 
     private void Run()
     {
-        // All timers depend on the scheduler's thread, so only actors that never block run on it.
+        // Every timer depends on the scheduler's thread, so actors that may block must not be run inline on it.
         InlineDispatcher.ExcludeThisThread();
         while (TakeDue(waits: true) is { } first)
         {

@@ -28,7 +28,7 @@ public sealed class NodeQueries(RunningNode node)
         };
     }
 
-    /// <summary>The views of the cluster's sentinels: a JSON object from each one that answers in time.</summary>
+    /// <summary>Asks each sentinel for its view of the cluster. Returns one JSON object per sentinel that answers in time.</summary>
     public async Task<IReadOnlyList<string>> AskSentinelsAsync() =>
         [.. (await GatherViewsAsync().ConfigureAwait(false)).Select(view => SentinelViewWriter.Write(view).Json)];
 

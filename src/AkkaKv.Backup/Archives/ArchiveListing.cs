@@ -83,7 +83,7 @@ internal sealed record ArchiveListing(
                 firstRecent++;
             }
 
-            // Client addresses are not compared: one client has a different port at each shard.
+            // Ignore the client's address when matching the same flush command across shards, because one client connects to each shard from a different port.
             var same = groups.FindIndex(firstRecent, group =>
                 group[0].Action == flush.Action && group.All(other => other.Chain.Shard != flush.Chain.Shard || other.Event.Offset == flush.Event.Offset));
             if (same < 0)

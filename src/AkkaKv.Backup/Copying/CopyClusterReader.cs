@@ -16,7 +16,7 @@ internal sealed class CopyClusterReader(JobEventLoop loop, ServerConnectionOptio
 
     public ClusterFinder Finder { get; } = new(loop, access);
 
-    /// <summary>A progress counter that grows while a snapshot is prepared or read.</summary>
+    /// <summary>A counter that increases while a master's snapshot is being prepared or read, to show that the job is making progress.</summary>
     public long Activity { get; private set; }
 
     /// <summary>Returns the server's INFO, or throws a transient failure if the server is not a master.</summary>
@@ -47,7 +47,7 @@ internal sealed class CopyClusterReader(JobEventLoop loop, ServerConnectionOptio
         return (await AskMasterAsync(connection, stop))["master_replid"];
     }));
 
-    /// <summary>Digests a new snapshot of every master. Throws a transient failure if masters or slots change meanwhile.</summary>
+    /// <summary>Computes per-slot hashes of the data in a fresh snapshot from every master. Throws a transient failure if the masters or their slots change meanwhile.</summary>
     public async Task<SlotDigests> DigestAsync(long expiredAtMs, CancellationToken stop)
     {
         var digests = new SlotDigests();
@@ -70,7 +70,7 @@ internal sealed class CopyClusterReader(JobEventLoop loop, ServerConnectionOptio
         var link = new PassiveReplicaLink(loop, connection) { Preparing = () => Activity++ };
         await link.SynchronizeAsync(null, stop);
 
-        // A master may let a replica share a snapshot that is already being written.
+        // Reject a snapshot that is older than this request: a master may attach a new replica to a snapshot that it is already writing.
         if (link.SnapshotOffset < offset)
         {
             throw new BackupException(BackupFailureKind.Unreachable, $"{address} is busy with an older snapshot");

@@ -51,7 +51,7 @@ internal sealed class ServerConnection : IDisposable
         }
     }
 
-    /// <summary>Queues the requests and empties the buffer.</summary>
+    /// <summary>Queues the encoded requests for sending to the server, leaving the given buffer empty.</summary>
     public void Send(OutputBuffer requests) => _socket.Send(requests);
 
     public void Send(params ReadOnlySpan<string> words)
@@ -96,7 +96,7 @@ internal sealed class ServerConnection : IDisposable
         }
     }
 
-    /// <summary>Waits until <see cref="Input"/> has grown.</summary>
+    /// <summary>Waits until more bytes from the server have been added to <see cref="Input"/>.</summary>
     public async Task ReceiveAsync(CancellationToken stop)
     {
         if (await _socket.ReceiveAsync(SilenceMaxMs, stop) is { } problem)

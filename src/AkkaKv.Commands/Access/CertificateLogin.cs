@@ -14,7 +14,7 @@ public static class CertificateLogin
     /// <param name="engine">The data node's command engine.</param>
     /// <param name="session">The session of the client to log in.</param>
     /// <param name="names">The names in the client's verified certificate.</param>
-    /// <param name="first">The client's first requests.</param>
+    /// <param name="first">The first batch of requests from the client, which shows whether the client is a router.</param>
     /// <param name="nowMs">The current time in Unix milliseconds.</param>
     public static void Apply(CommandEngine engine, ClientSession session, IReadOnlyList<string> names, RequestBatch first, long nowMs)
     {

@@ -37,7 +37,7 @@ internal sealed class Defragmentation(CommandEngine engine)
     /// <summary>The number of memory blocks that defragmentation has examined but not moved.</summary>
     public long Misses => Sum(database => database.CompactionMisses);
 
-    /// <summary>Checks the fragmentation and starts the slices that are due before the next check.</summary>
+    /// <summary>Measures fragmentation, decides how many time slices of defragmentation to run before the next periodic call, and runs the first.</summary>
     public void Cron()
     {
         int effort = Effort();

@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Execution;
 /// </summary>
 public sealed class KeyChangeNotifier(CommandEngine engine)
 {
-    /// <summary>Whether <see cref="AnnounceOverwrite"/> may publish something, so that a command must know what it replaces.</summary>
+    /// <summary>Whether the keyspace events of <see cref="AnnounceOverwrite"/> are enabled. If so, a command that replaces a key must first find out what the key held.</summary>
     internal bool AnnouncesOverwrites => (engine.Settings.NotifyKeyspaceEvents & (KeyspaceEvents.Overwritten | KeyspaceEvents.TypeChanged)) != 0;
 
     /// <summary>Notifies watchers, blocked clients and caches that a key was changed or removed. The session is null for expiry and eviction.</summary>
@@ -38,7 +38,7 @@ public sealed class KeyChangeNotifier(CommandEngine engine)
             return;
         }
 
-        // A script's changes are attributed to its caller.
+        // For client-side caching, a change made by a script counts as made by the client that called the script.
         engine.Tracking.Invalidate(by is null ? null : engine.Scripts.Running.Caller ?? by, key);
     }
 

@@ -8,7 +8,7 @@ internal static class RandomCountArgument
     // The most random elements that a negative count may request. Redis has no limit, so a huge count fills its memory and blocks other clients.
     private const long RepetitionsMax = 1 << 24;
 
-    /// <summary>Reads the count, the third argument; on failure the error is written.</summary>
+    /// <summary>Parses the count argument of a command such as SRANDMEMBER. On failure, writes the error reply and returns false.</summary>
     public static bool TryRead(CommandContext context, out long count)
     {
         if (!context.TryReadInteger(2, out count))
@@ -49,7 +49,7 @@ internal static class RandomCountArgument
         return true;
     }
 
-    /// <summary>If the count asks for too many draws with repetition, writes the error and returns true.</summary>
+    /// <summary>If a negative count asks for more random elements than the limit allows, writes the error reply and returns true.</summary>
     public static bool RefuseRepetitions(CommandContext context, long count)
     {
         if (count >= -RepetitionsMax)

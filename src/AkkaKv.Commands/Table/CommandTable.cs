@@ -82,7 +82,7 @@ public sealed class CommandTable
     /// <summary>Builds the command table of a port that serves some of the default commands and some of its own, as a sentinel's port does.</summary>
     /// <param name="served">Full names of rows of <see cref="Default"/>: <c>ping</c>, <c>client|id</c>.</param>
     /// <param name="ownGroup">The documentation group of the port's own commands.</param>
-    /// <param name="own">The rows of the port's own commands.</param>
+    /// <param name="own">The command table rows of the commands that exist only on this port, such as SENTINEL on a sentinel's port.</param>
     public static CommandTable ForPort(IReadOnlySet<string> served, CommandGroup ownGroup, params CommandRow[] own)
     {
         var groups = new List<(CommandGroup, CommandRow[])> { (ownGroup, own) };
@@ -98,9 +98,7 @@ public sealed class CommandTable
         return new CommandTable([.. groups]);
     }
 
-    /// <summary>
-    /// A copy of the table with one command renamed (<c>rename-command</c>). The row is unchanged, so errors, statistics and ACL rules keep the original name.
-    /// </summary>
+    /// <summary>Returns a copy of the command table with one command renamed (<c>rename-command</c>). Only the lookup name changes, so errors, statistics and ACL rules keep the original name.</summary>
     /// <param name="row">The command to rename.</param>
     /// <param name="name">The new ASCII name, which must be unused; empty disables the command.</param>
     public CommandTable Renamed(CommandRow row, string name) => new(this, row, Encoding.ASCII.GetBytes(name));
@@ -135,7 +133,7 @@ public sealed class CommandTable
         }
     }
 
-    /// <summary>Finds the row of a request's command, or of its subcommand if it has one; null if that command is not served.</summary>
+    /// <summary>Finds the command table row for a request's command, or for its subcommand if it has one; null if this server does not offer the command.</summary>
     public CommandRow? FindForCall(in Protocol.Arguments request)
     {
         CommandRow? row = Find(request[0]);

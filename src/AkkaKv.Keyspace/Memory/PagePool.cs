@@ -13,7 +13,7 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
     /// <summary>Bytes of a page, and its alignment.</summary>
     public const int PageSize = 64 * 1024;
 
-    /// <summary>Bytes that are taken from the system at a time.</summary>
+    /// <summary>The size in bytes of each memory chunk that the page pool requests from the operating system.</summary>
     public const int ChunkSize = PagesPerChunk * PageSize;
 
     private const int PagesPerChunk = 32;
@@ -29,7 +29,7 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
     /// <summary>Bytes taken from the operating system, resident or not.</summary>
     public long ReservedBytes => (long)_chunks.Count * ChunkSize;
 
-    /// <summary>Bytes of the pages that are handed out.</summary>
+    /// <summary>The total size in bytes of the pool's pages that are in use.</summary>
     public long ActiveBytes => _rentedPages * PageSize;
 
     /// <summary>Free pages that were used before and are still backed by physical memory.</summary>
@@ -182,7 +182,7 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
         public readonly byte* Start = start;
         public uint FreePages = uint.MaxValue;
 
-        // Pages that were used since the chunk was mapped or their memory was released.
+        // A bit mask of the chunk's pages that are backed by physical memory: those that have been used and not released to the operating system since.
         public uint BackedPages;
         public MappedPageChunk? Previous;
         public MappedPageChunk? Next;

@@ -52,7 +52,7 @@ internal sealed unsafe partial class SystemMemory : MemorySource
             return block;
         }
 
-        // Mappings are usually placed next to each other, so once one is aligned the following ones are too.
+        // Try a plain mapping first: mmap usually places mappings next to each other, so once one is aligned, the following ones are too.
         var first = MapOrThrow(size);
         if (((nuint)first & (size - 1)) == 0)
         {

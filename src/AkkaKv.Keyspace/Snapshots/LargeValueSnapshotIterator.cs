@@ -27,10 +27,10 @@ internal abstract class LargeValueSnapshotIterator
     /// <summary>The memory block that stores the large value's key. It may move to another address, and may stay allocated after the key is deleted.</summary>
     public EntryBlock Block { get; set; }
 
-    /// <summary>The value's number of elements, or a list's number of nodes, at the start of the snapshot.</summary>
+    /// <summary>The number of elements that the large value had when the snapshot started. For a list it is the number of linked-list nodes.</summary>
     public long Count { get; protected init; }
 
-    /// <summary>For a hash with expiring fields, the earliest expiry at the start; otherwise <see cref="Database.NoExpiry"/>.</summary>
+    /// <summary>The earliest field expiry time that a hash had when the snapshot started; <see cref="Database.NoExpiry"/> if the value has no expiring fields.</summary>
     protected long NextFieldExpiryMs { get; init; } = Database.NoExpiry;
 
     /// <summary>Bytes of memory that a stream took at the start of the snapshot.</summary>
@@ -48,7 +48,7 @@ internal abstract class LargeValueSnapshotIterator
     /// <summary>The snapshot's heap, which holds copies of changed elements.</summary>
     protected NativeHeap Heap { get; }
 
-    /// <summary>Visits the next part of the large value. Returns true when the whole value has been visited.</summary>
+    /// <summary>Passes the next chunk of the large value to the snapshot's visitor. Returns true when the whole value has been visited.</summary>
     /// <param name="database">The database number, passed to the visitor callback.</param>
     /// <param name="state">The caller's state, passed to the visitor callback.</param>
     /// <param name="visit">Called for each part; null if the snapshot was abandoned.</param>
@@ -64,8 +64,6 @@ internal abstract class LargeValueSnapshotIterator
     /// <summary>Frees the memory of a finished snapshot iteration.</summary>
     public virtual void Free() => _head.FreeBlocks(Heap);
 
-    /// <summary>
-    /// Whether a memory block with the given per-snapshot "visited" bits existed when this snapshot started and has not been visited by it yet.
-    /// </summary>
+    /// <summary>Whether this snapshot still has to visit a memory block, judging by the block's "visited" bits. Blocks allocated after the snapshot started count as visited.</summary>
     protected bool IsUnseen(byte marks) => ((marks ^ Contents.Heap.EntryMarks) & Bit) != 0;
 }

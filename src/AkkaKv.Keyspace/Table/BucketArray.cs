@@ -19,7 +19,7 @@ internal unsafe struct BucketArray
     private const int AlignedBuckets = 4;
     private const int AlignmentRoom = Bucket.Size - sizeof(long);
 
-    // For a small array, the block of buckets; for a large one, the addresses of its segments.
+    // Points to the buckets themselves if the bucket array is small, or to the table of segment addresses if it is large.
     private byte* _block;
 
     static BucketArray()

@@ -6,12 +6,8 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>
-/// A hash table in native memory, for a database or the elements of a large hash, set or sorted set. <see cref="TableResize"/> resizes it a few buckets at a
-/// time. Meanwhile bucket indexes below <see cref="TableRoot.MovedBuckets"/> are in <see cref="TableRoot.Target"/> and the others in
-/// <see cref="TableRoot.Main"/>, so every lookup reads one chain. The struct is a stateless handle to a root.
-/// </summary>
-/// <remarks>A table that is only walked or freed needs no hash function.</remarks>
+/// <summary>A hash table in native memory, for a database or the elements of a large hash, set or sorted set. <see cref="TableResize"/> resizes it a few buckets at a time. During a resize, buckets below <see cref="TableRoot.MovedBuckets"/> are in <see cref="TableRoot.Target"/> and the rest in <see cref="TableRoot.Main"/>, so a lookup still reads only one bucket chain. This struct is only a handle; the table's state is in its <c>TableRoot</c>.</summary>
+/// <remarks>The hash function may be null if the hash table is only iterated over or freed.</remarks>
 internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyHasher? hasher)
 {
     private const int EmptyBucketsPerStep = 32;
@@ -26,7 +22,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
 
     public long Count => root->Count;
 
-    /// <summary>Whether <see cref="Step"/> has buckets to move.</summary>
+    /// <summary>Whether the hash table is being resized and <see cref="Step"/> has buckets to move.</summary>
     public bool IsResizing => root->IsMoveDue;
 
     /// <summary>Bytes of the hash table's bucket arrays, excluding overflow buckets.</summary>
@@ -53,9 +49,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         }
     }
 
-    /// <summary>
-    /// Prefetches header, key and the beginning of the value of the entries with these hashes, whose buckets were prefetched. Overwrites the hashes.
-    /// </summary>
+    /// <summary>Prefetches the header, the key and the start of the value of the entries with these hashes. Their buckets should have been prefetched already. The span of hashes is overwritten.</summary>
     public void PrefetchEntries(Span<ulong> hashes) => Prefetch(hashes, EntryEnd);
 
     /// <summary>
@@ -75,7 +69,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         Sse.Prefetch0(element.Address + ElementEnd);
     }
 
-    /// <summary>Finds an entry that is in the table.</summary>
+    /// <summary>Finds the position of an entry that is known to be in the hash table.</summary>
     public Slot Find(EntryBlock entry, ulong hash) => BucketChain.Find(FirstBucket(hash), entry, Bucket.TagOf(hash));
 
     /// <summary>Call before an element of a large value is changed, replaced or removed, so that running snapshots can copy it.</summary>
@@ -88,7 +82,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         }
     }
 
-    /// <summary>Adds an entry whose key is not in the hash table, and returns the entry's slot.</summary>
+    /// <summary>Adds an entry whose key is not yet in the hash table, and returns the entry's position in the table.</summary>
     public Slot Insert(ulong hash, EntryBlock entry)
     {
         Debug.Assert(!Find(entry.Key, hash).Exists);
@@ -115,9 +109,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         Resize.AfterRemove();
     }
 
-    /// <summary>
-    /// Continues a resize by a bounded amount. Called by every change before its lookup; a host may also call it when idle. Returns whether work remains.
-    /// </summary>
+    /// <summary>Moves a bounded number of buckets of a hash table that is being resized, and returns whether more remain. Every modification calls it before its lookup; the table's owner may also call it when idle.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool Step()
     {
@@ -168,7 +160,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         return root->Main.IsNull;
     }
 
-    /// <summary>The first bucket in which to look for an entry with this hash, or null.</summary>
+    /// <summary>Returns the first bucket of the chain for this hash; null if that bucket is not allocated.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public Bucket* FirstBucket(ulong hash)
     {
@@ -226,8 +218,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
 
     private void FreeNextBuckets(EntryFreer free, ref int budget)
     {
-        // While the table is freed, the resize's moved-bucket counter serves as the cursor: first through the old array's remaining buckets, then through the
-        // new array.
+        // While the hash table is being freed, the counter of buckets moved by a resize is reused to track progress: first through the rest of the old bucket array, then through the new one.
         budget--;
         for (var empty = 0; empty < EmptyBucketsPerStep; empty++)
         {

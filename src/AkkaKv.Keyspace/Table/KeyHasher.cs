@@ -14,7 +14,7 @@ internal sealed class KeyHasher
     private readonly ulong _secret2;
     private readonly ulong _secret3;
 
-    /// <param name="seed">Seeds the secrets; hashers with the same seed give the same hashes.</param>
+    /// <param name="seed">The seed from which the hash function's secret constants are derived. Hashers with the same seed produce the same hashes.</param>
     public KeyHasher(ulong seed)
     {
         _secret0 = NextSecret(ref seed);

@@ -88,6 +88,6 @@ internal sealed class AsyncEventArgsSocketIo : SocketIo
         // Closing the socket ends the pending operations.
     }
 
-    /// <summary>The bytes that an operation has moved, or <see cref="SocketIo.Failed"/>.</summary>
+    /// <summary>Returns the number of bytes that a completed socket operation sent or received, or <see cref="SocketIo.Failed"/>.</summary>
     public static int Result(SocketAsyncEventArgs done) => done.SocketError == SocketError.Success ? done.BytesTransferred : Failed;
 }

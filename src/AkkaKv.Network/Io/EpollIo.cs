@@ -34,10 +34,7 @@ internal sealed unsafe class EpollIo : SocketIo
     /// </summary>
     private const int SentAtOnceMax = 2 * 1024 * 1024;
 
-    /// <summary>
-    /// Bytes that the loop's thread sends in a row before it serves its other sockets. A reader on the same machine empties the socket as fast as it is filled,
-    /// so several megabytes of a snapshot would go in one piece, and a PING would wait for milliseconds.
-    /// </summary>
+    /// <summary>The most bytes that the epoll thread sends on one socket before it serves the others. Without this limit a reader on the same machine, which drains the socket as fast as it is filled, would get megabytes of a snapshot at once while a PING waited for milliseconds.</summary>
     private const int SentInARowMax = 256 * 1024;
 
     private readonly SafeSocketHandle _handle;
@@ -131,14 +128,13 @@ internal sealed unsafe class EpollIo : SocketIo
             return Failed;
         }
 
-        // Reset the send limit: a client that waits between requests already lets other sockets be served.
+        // Reset the count of bytes sent without yielding to other sockets: a client that waits between requests already gives them a chance to be served.
         if (received > 0)
         {
             _sentInARow = 0;
         }
 
-        // A short read has drained the socket, and later data raises a new event. The exception is the end of the stream, whose event may already have been
-        // delivered.
+        // A read that does not fill the buffer has drained the socket, and later data will raise a new epoll event. If the peer has closed its side, keep reading: the event for the close may already have been delivered.
         _drained = received < 0 || (received > 0 && received < count && !_ending);
         return received < 0 ? Nothing : (int)received;
     }
@@ -245,7 +241,7 @@ internal sealed unsafe class EpollIo : SocketIo
         }
     }
 
-    /// <summary>Waits until the socket is writable. If it already is, the event comes at once, after those of other sockets.</summary>
+    /// <summary>Registers for an event when the socket becomes writable. If it is writable already, the event is delivered right after the pending events of other sockets.</summary>
     private int AwaitRoom(int descriptor)
     {
         _sentInARow = 0;

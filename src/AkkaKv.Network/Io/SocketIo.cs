@@ -12,7 +12,7 @@ internal abstract class SocketIo
     /// <summary>The result of an operation that completes later. Its buffers must not be touched until then.</summary>
     public const int Pending = -1;
 
-    /// <summary>The result of a receive that finds nothing: the connection has to <see cref="TryWait"/>.</summary>
+    /// <summary>The result code of a receive when the socket has no data. The caller must then call <see cref="TryWait"/>.</summary>
     public const int Nothing = -3;
 
     /// <summary>The result code of a send or receive on a socket that has failed permanently.</summary>
@@ -45,10 +45,7 @@ internal abstract class SocketIo
     /// <summary>Whether a connection can wait for input without holding a receive buffer.</summary>
     public abstract bool WaitsWithoutBuffer { get; }
 
-    /// <summary>
-    /// Whether the peer has ended its stream, though what it sent before may not be received yet. Known while the connection receives, and after
-    /// <see cref="WatchPeer"/>.
-    /// </summary>
+    /// <summary>Whether the peer has closed its sending side; data that it sent earlier may still be unread. The value is up to date only while the connection is receiving, or after <see cref="WatchPeer"/>.</summary>
     public virtual bool HasPeerEnded => false;
 
     /// <summary>The user names in a client's verified certificate (tls-auth-clients-user). Known once input has arrived.</summary>

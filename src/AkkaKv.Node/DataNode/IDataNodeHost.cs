@@ -15,7 +15,7 @@ internal interface IDataNodeHost
     /// <summary>The mailbox of the actor that changes this node's shard assignment.</summary>
     IMailbox Placement { get; }
 
-    /// <summary>The sender of the current message.</summary>
+    /// <summary>The mailbox of the actor that sent the message being handled.</summary>
     IMailbox Sender { get; }
 
     /// <summary>Starts the actors of replication.</summary>

@@ -76,15 +76,13 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>Whether this master may append to its replication stream.</summary>
     public bool MayAppend => _leadership is null or { IsMarked: true };
 
-    /// <summary>
-    /// Whether the node serves clients as the quorum's master during the current keyspace message. The replies may then be sent only while the lease is valid.
-    /// </summary>
+    /// <summary>Whether the node is serving clients as the master of a quorum while the keyspace handles its current message. If so, replies may be sent only while the master's lease is valid.</summary>
     public bool ServesByLease { get; private set; }
 
     /// <summary>Whether the node holds any key.</summary>
     public bool HasKeys => _host.HasKeys;
 
-    /// <summary>Whether a reply sent now could expose data that no majority has, or that another master may have changed.</summary>
+    /// <summary>Whether replies must wait, because they could expose data that is not yet on a majority of the data nodes or that another master may have changed.</summary>
     public bool HoldsReplies => _leadership is { } leadership && !(leadership.HasCommitted(_history.Offset) && HoldsLease(leadership));
 
     /// <summary>The replication offset after the commands executed so far.</summary>
@@ -102,7 +100,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// </summary>
     public long NextEpoch => IsOn ? MemberState.Epoch + 1 : 0;
 
-    /// <summary>The member state reported to the sentinels; null without a quorum.</summary>
+    /// <summary>This node's state as a quorum member, as reported to the sentinels; null if the shard has no quorum.</summary>
     public QuorumReport? Report =>
         !IsOn ? null : new QuorumReport(MemberState.Name, MemberState.Epoch, MemberState.IsWhole, MemberState.IsOn ? MemberState.Members : _declared.Names)
         {
@@ -124,7 +122,7 @@ internal sealed class ShardQuorum : IReplyQuorum
 
     private long Now => _machine.Clock.MonotonicMs;
 
-    /// <summary>Whether quorum.json promises more about the node's data than is true. No more writes are committed until the file has been replaced.</summary>
+    /// <summary>Whether quorum.json overstates which writes this node has. If so, no more writes are committed until the file has been rewritten.</summary>
     private bool IsBlocked => _journal is { IsBlocked: true };
 
     /// <summary>The problem that blocks this node until an operator acts; null if none is known.</summary>
@@ -132,17 +130,14 @@ internal sealed class ShardQuorum : IReplyQuorum
         ? _roll.Explain(MemberState, leadership.Members, lease.HasPast, _text.AcceptLoss, Now)
         : null);
 
-    /// <summary>
-    /// Whether the lease is valid now. If it expired while the process was paused and was renewed in the same epoch, no other master has led meanwhile, so the
-    /// replies to executed commands may be sent.
-    /// </summary>
+    /// <summary>Whether the master's lease is valid now. A lease that expired during a process pause but was renewed in the same epoch counts: no other node was master in between, so replies to commands already executed may be sent.</summary>
     private bool HoldsLease(QuorumLeadership leadership) => _fence is { } fence && fence.Holds() && fence.Quorum?.Epoch == leadership.Epoch;
 
     /// <summary>Declares new quorum members, which the master adopts one at a time. Returns why the list is refused, or null.</summary>
     /// <param name="nodes">The members as <c>host:port</c>, separated by spaces.</param>
     public string? Declare(string nodes) => Declare(nodes, mayLend: false);
 
-    /// <summary>Declares new quorum members on a sentinel's order. Only a shard whose members are all present may lend one to another shard.</summary>
+    /// <summary>Sets a new list of quorum members at a sentinel's request. A member may be given up to another shard only if all members are present.</summary>
     public string? DeclareBySentinel(string nodes) =>
         Declare(nodes, mayLend: _leadership is { } leadership && leadership.CountPresent() == leadership.Members.Count);
 
@@ -157,7 +152,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         return null;
     }
 
-    /// <summary>Called when the node starts. Without a quorum, removes quorum.json, whose content would not stay true.</summary>
+    /// <summary>Called when the node starts. If the node runs without a quorum, it deletes quorum.json, because the file would no longer be kept up to date.</summary>
     public void Start()
     {
         if (_journal is { } journal)
@@ -175,7 +170,7 @@ internal sealed class ShardQuorum : IReplyQuorum
 
     /// <summary>Checks the loaded files against quorum.json. Returns why the node must not start with them, or null.</summary>
     /// <param name="files">Describes the data files loaded at startup.</param>
-    /// <param name="keepsHistory">Whether the data keep the replication id that the files state.</param>
+    /// <param name="keepsHistory">Whether the node may keep the replication id recorded in its data files.</param>
     public string? Examine(LoadedFiles files, out bool keepsHistory)
     {
         var verdict = _journal?.Examine(files);
@@ -192,7 +187,7 @@ internal sealed class ShardQuorum : IReplyQuorum
 
     /// <summary>Records the progress of the append-only file after each keyspace message.</summary>
     /// <param name="offset">The replication offset that the append-only file has reached; null without such a file.</param>
-    /// <param name="by">The durability level of the writes that the append-only file has.</param>
+    /// <param name="by">How durable the writes in the append-only file are: in memory only, written, or fsynced.</param>
     public void SetKept(long? offset, DurabilityLevel by)
     {
         _kept = offset;
@@ -225,7 +220,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>Decides whether this master may write, given its lease and the state of the quorum.</summary>
     /// <param name="byLease">The master's permission to write, judged by its lease alone and ignoring the quorum.</param>
     /// <param name="isReady">Whether the node has its data, and is known to be the master.</param>
-    /// <param name="dropReplicas">Disconnects the replicas. Those that attached before this lease must reconnect.</param>
+    /// <param name="dropReplicas">A callback that disconnects the replicas, because those that connected before the master got its current lease must reconnect.</param>
     public MasterWritePermission GetWriteRight(MasterWritePermission byLease, bool isReady, Action dropReplicas)
     {
         var right = CheckLease(byLease, isReady, dropReplicas);
@@ -276,11 +271,11 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>Whether too few quorum members are present to commit new writes.</summary>
     public bool LacksMajority => _incompleteSince is { } since && Now - since >= AbsenceMaxMs;
 
-    /// <summary>Stamps a replica's handshake with the epoch of this master's lease, before its REPLCONF is answered.</summary>
+    /// <summary>Records the epoch of this master's lease in a replica's handshake, or 0 without a valid lease. Called before the replica's REPLCONF is answered.</summary>
     public void StampHandshake(ReplicaHandshake handshake) =>
         handshake.HeardInEpoch = _leadership is { } leadership && _fence is { } fence && fence.Holds() ? leadership.Epoch : 0;
 
-    /// <summary>Handles a replica's request for the stream. Returns the error text if it is refused, or null.</summary>
+    /// <summary>Decides whether the quorum's rules allow a replica to start replicating from this node. Returns the error text if it is refused, or null.</summary>
     public string? Refuses(ReplicaHandshake handshake, SyncDecision decision)
     {
         if (!IsOn)
@@ -380,8 +375,7 @@ internal sealed class ShardQuorum : IReplyQuorum
             return;
         }
 
-        // After the lease has expired, a successor may be bootstrapping the shard. Announcing an epoch now would rank this node above the successor, whatever
-        // data this node has.
+        // Do not make this master's first epoch announcement after its lease has expired. A successor may already be bootstrapping the shard, and the announcement would rank this node above it, however little data this node has.
         var mayMark = leadership.IsMarked || _fence?.RemainingMs() is null or > 0;
         while (mayMark && !IsBlocked && leadership.NextMark() is { } mark)
         {
@@ -402,7 +396,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         _incompleteSince = leadership.CountPresent() >= leadership.Majority ? null : _incompleteSince ?? Now;
     }
 
-    /// <summary>Periodic work: logs problems, and asks to be replaced if another member has more data.</summary>
+    /// <summary>Periodic quorum maintenance: logs problems, and makes this master ask to be replaced if another quorum member has more data.</summary>
     public void Cron()
     {
         _journal?.Retry(Now);
@@ -429,7 +423,7 @@ internal sealed class ShardQuorum : IReplyQuorum
 
         _log.Info("This master is up to date with a majority of the {0} data nodes, and leads epoch {1}", mark.Members.Count, mark.Epoch);
 
-        // The next keyspace message resumes the requests that were waiting for this master to announce its epoch.
+        // Signal that the master may now write, so that the keyspace resumes the requests that were waiting for its epoch announcement.
         _fence?.NotifyRightChanged();
     }
 }

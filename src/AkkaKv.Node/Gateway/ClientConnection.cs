@@ -72,12 +72,12 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
     private DeferredReplies Deferred => _context.Round.Replies;
 
-    /// <summary>Announces the new connection to the keyspace, which starts receiving the client's requests.</summary>
+    /// <summary>Registers a new client connection with the keyspace actor, which then starts receiving the client's requests.</summary>
     public void Open()
     {
         _context.Desk.Announce(this);
 
-        // Post from a worker: the keyspace would run inline on the gateway's thread, and a long script would then block new connections.
+        // Post to the keyspace from a worker thread. Otherwise the keyspace could run inline on the thread that accepts connections, and a long script would block new connections.
         _context.Workers.Run(() => _context.Keyspace.Post(new ConnectionOpened(this)));
     }
 
@@ -123,14 +123,12 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             }
         }
 
-        // Replies sent during a long script contain no data, and only the script's thread could release them if they were held.
+        // Send replies immediately while a long script runs, without waiting for durability. They expose no data, and only the thread that is busy with the script could release them later.
         SendNow();
         EndBatch(isAfterWrite: false, isAboutData: false);
     }
 
-    /// <summary>
-    /// Sends the batch's replies, and resumes receiving unless the socket's thread will. If the replies must wait for durability, both steps are postponed.
-    /// </summary>
+    /// <summary>Sends the replies to a request batch, then resumes receiving from the client unless the socket's thread is going to do that. If the replies must wait for durability, both are postponed.</summary>
     private void EndBatch(bool isAfterWrite, bool isAboutData)
     {
         DropLarge();
@@ -152,7 +150,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
         if (_held is { IsWaiting: true } held)
         {
-            // Thousands of clients may wait for one fsync or acknowledgement, and only a few receive buffers are pooled.
+            // Release the receive buffer while the replies wait: thousands of clients may be waiting for one fsync or confirmation, and the pool holds only a few buffers.
             ReleaseInput();
             held.Then = HeldReplies.StepAfterSend.Receive;
             return;
@@ -173,10 +171,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         return true;
     }
 
-    /// <summary>
-    /// Sends the replies that were deferred until the whole group of request batches had run. The lease may have ended during another client's command; see
-    /// <see cref="KeyspaceWorkContext.MayAnswer"/>.
-    /// </summary>
+    /// <summary>Sends the replies that were deferred until a whole group of clients' request batches had run. The master's lease is checked again, because it may have expired during another client's command; see <see cref="KeyspaceWorkContext.MayAnswer"/>.</summary>
     public void SendDeferred(bool needsLease)
     {
         if (needsLease && !_turn!.MayAnswerLate() && !TryFailWithoutLease(Enqueued))
@@ -203,10 +198,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>
-    /// Replaces the held replies with errors. Closes the connection if its pushed messages cannot be distinguished from replies. Called inside the keyspace
-    /// actor.
-    /// </summary>
+    /// <summary>Replaces the replies that are waiting for durability with errors. Closes the connection instead if pub/sub or other pushed messages in its output cannot be told apart from replies. Called inside the keyspace actor.</summary>
     public void FailHeld(string error)
     {
         if (IsClosed || _held is not { IsWaiting: true } held)
@@ -220,7 +212,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>Fails the held replies because it is unknown whether a majority has their writes. Called inside the keyspace actor.</summary>
+    /// <summary>Fails the replies that are waiting for the quorum, because it is unknown whether a majority of the data nodes has their writes. Called inside the keyspace actor.</summary>
     /// <param name="endsAnyway">Whether the client's connection is about to end.</param>
     public void FailHeldUnknown(bool endsAnyway)
     {
@@ -241,11 +233,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         Session.Output.Clear();
     }
 
-    /// <summary>
-    /// Called inside the keyspace actor when the master is replaced before a majority has all its writes. Output that has not reached the
-    /// <see cref="CommitGate"/> yet must fail there, because a replica's replies do not wait for a majority. This concerns output queued behind held replies,
-    /// output of the running batch, and output to be sent after the current keyspace message.
-    /// </summary>
+    /// <summary>Marks the client's pending replies as having an unknown outcome, because this master was replaced before a majority had all its writes. The <see cref="CommitGate"/> must then fail them; otherwise this node, now a replica, would send them without waiting for a majority. This covers replies queued behind waiting ones, replies of the running batch, and replies due after the keyspace's current message. Called inside the keyspace actor.</summary>
     public void MarkOutputInDoubt() =>
         _isInDoubt |= Session is { Kind: SessionKind.Normal, Output.Length: > 0 } && (_held is { IsWaiting: true } || Session.HasRunDataCommand || _sendsAtEnd);
 
@@ -271,7 +259,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
         SendGuarded(held.Output);
 
-        // Output written while the earlier replies were held may have to be held too.
+        // Replies produced while the earlier ones were waiting for durability may now have to wait as well.
         if (then == HeldReplies.StepAfterSend.Close)
         {
             SendAndClose(isAfterWrite: true, isAboutData: true);
@@ -338,7 +326,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
         if (session.Kind == SessionKind.Replica)
         {
-            // This output is a message from a subscription made before the client became a replica. It must not enter the replication stream.
+            // Output on a replica's session can only be a pub/sub message from a subscription made before the client became a replica. Drop it and close the connection, so that it cannot enter the replication stream.
             session.Output.Clear();
             Close();
             return false;
@@ -388,7 +376,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             return;
         }
 
-        // Apply the output buffer limit before sending, because the amount that the socket accepts depends on the system.
+        // Check the client's output buffer limit before sending, so that the result does not depend on how many bytes the operating system's socket buffer accepts.
         var unsent = UnsentBytes + output.Length;
         if (OutputLimitGuard.IsBeyondHardLimit(limit, unsent))
         {
@@ -555,8 +543,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             }
         }
 
-        // After the reply, a router's client may publish on another shard. Send the pending pub/sub messages first, so that the new message cannot overtake
-        // them.
+        // Send pending pub/sub messages before the reply. Once a router's client has the reply it may publish on another shard, and that new message must not overtake them.
         if (session.Router is not null && !_sendsAtEnd)
         {
             turn.SendOutputs();
@@ -572,9 +559,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>
-    /// Sends the replies so far of a batch that continues later. Returns false if the connection was closed instead, because the lease has expired.
-    /// </summary>
+    /// <summary>Sends the replies produced so far by a request batch that is not finished yet. If the master's lease has expired, it closes the connection instead and returns false.</summary>
     private bool TryAnswerSoFar(KeyspaceWorkContext turn, long before)
     {
         if (!MayAnswer(turn))

@@ -6,9 +6,9 @@ internal enum ReplyWaitCondition
     /// <summary>The reply waits for the commit of the data that its batch has read or written.</summary>
     ByBatch,
 
-    /// <summary>The reply does not wait, not even for an fsync, unless its batch has touched data.</summary>
+    /// <summary>The reply is sent without waiting for an fsync or a majority, unless a request in the same batch has read or written data.</summary>
     None,
 
-    /// <summary>The reply waits for the commit of everything executed before it.</summary>
+    /// <summary>The reply is treated like that of a write: it waits until all commands executed before it are committed.</summary>
     AsWrite,
 }

@@ -16,17 +16,14 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     /// </summary>
     private static readonly TimeSpan HandoverGrace = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>
-    /// The router's drain timeout after the keyspace has saved. The keyspace answers nothing more then, so the router in its process may wait for replies that
-    /// never come.
-    /// </summary>
+    /// <summary>How long a stopping router waits for outstanding replies once the data node in the same process has saved its data. The data node answers nothing after saving, so those replies may never come.</summary>
     private static readonly TimeSpan DrainAfterSaveMax = TimeSpan.FromSeconds(1);
 
     private volatile NodeState _state;
     private NodeStopResult _outcome = new();
     private IDisposable? _timer;
 
-    /// <summary>A counter incremented with each state and each wait, so that answers and timeouts of earlier steps are ignored.</summary>
+    /// <summary>A counter that is incremented whenever the node enters a life cycle state or starts a wait, so that stale callbacks and timeouts can be recognised and ignored.</summary>
     private int _step;
 
     /// <summary>The node's current life cycle state. Safe from any thread.</summary>
@@ -143,7 +140,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
         Enter(NodeState.Leaving);
         parts.AskToLeave(verdict =>
         {
-            // The node has given up its shard. Record that even if the graceful stop begun by a signal has since become a forced stop.
+            // The node has given up its shard assignment. Record this even if the shutdown has meanwhile changed from graceful to forced.
             if (verdict == NodeStopDecision.GoAndRelease)
             {
                 _outcome = _outcome with { AssignmentChange = new AssignmentChange(null) };
@@ -159,9 +156,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
         });
     }
 
-    /// <summary>
-    /// Lets a replica take over, so that writers wait for milliseconds and lose nothing. After a timeout the sentinels replace the master once it is gone.
-    /// </summary>
+    /// <summary>Hands the master role to a replica before shutdown, so that writers wait only milliseconds and lose nothing. If the handover times out, the shutdown continues and the sentinels fail over once this node is gone.</summary>
     private void HandOver(Action next)
     {
         if (!parts.HasLease || _outcome.AssignmentChange is not null)

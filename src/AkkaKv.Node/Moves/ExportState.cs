@@ -28,7 +28,7 @@ internal sealed class ExportState(long startedAt)
     /// </summary>
     public MoveOutcome? Outcome { get; private set; }
 
-    /// <summary>The last problem that the move ran into; empty if there was none.</summary>
+    /// <summary>The last problem that the slot move ran into; empty if there was none.</summary>
     public string Problem { get; set; } = "";
 
     /// <summary>The state's name in CLUSTER GETSLOTMIGRATIONS, the same as in Valkey.</summary>
@@ -60,7 +60,7 @@ internal sealed class ExportState(long startedAt)
         _ => false,
     });
 
-    /// <summary>Abandons the slot move. The move ends at once unless it is known to be recorded in the slot map.</summary>
+    /// <summary>Abandons the slot move. If the move is known to be recorded in the slot map, it must first be cancelled there; otherwise it ends at once.</summary>
     /// <exception cref="InvalidOperationException">The slot move was already abandoned.</exception>
     public void GiveUp(MoveOutcome outcome, long now)
     {
@@ -68,7 +68,7 @@ internal sealed class ExportState(long startedAt)
         Outcome = outcome;
     }
 
-    /// <summary>Ends the move. It can succeed only after the sentinels were asked to complete it, even if a cancellation followed too late.</summary>
+    /// <summary>Ends the slot move. Success is a valid outcome only once the sentinels have been asked to complete the move, including when a later cancellation came too late.</summary>
     /// <exception cref="InvalidOperationException">The slot move is already over, or cannot have succeeded.</exception>
     public void End(MoveOutcome outcome, long now)
     {

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Moves;
 /// <remarks>All timestamps passed to this class are milliseconds of the monotonic clock.</remarks>
 internal sealed class SourceMasterTermGuard
 {
-    /// <summary>How long a move waits for its master to serve again. A lease that lapses on a busy machine is renewed sooner.</summary>
+    /// <summary>How long a slot move waits for its source master to resume serving before the move is abandoned. This is long enough to renew a lease that lapsed only because the machine was busy.</summary>
     public const long PauseMaxMs = 10_000;
 
     /// <summary>The error text for a master that cannot move slots because it is not serving.</summary>
@@ -20,7 +20,7 @@ internal sealed class SourceMasterTermGuard
     /// <summary>Why the slot move must be abandoned; null if it may continue.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>Whether the slot move may take a step now. If not, the move waits, unless there is a <see cref="Failure"/>.</summary>
+    /// <summary>Whether the slot move may proceed now. If false, the move must wait, or be abandoned if <see cref="Failure"/> is set.</summary>
     /// <param name="servingTerm">The term in which the master serves now; null if it is not serving.</param>
     /// <param name="now">The current monotonic time in milliseconds.</param>
     public bool Allows(long? servingTerm, long now)

@@ -2,10 +2,7 @@ using AkkaKv.Network;
 
 namespace AkkaKv.Node.Outbound;
 
-/// <summary>
-/// Opens connections for an actor, which gets each result as a message. A stopped actor reads no messages, so this class closes the sockets that it has not
-/// taken or that connect later. Safe from any thread.
-/// </summary>
+/// <summary>Opens connections for an actor and delivers each result as a message. A stopped actor reads no messages, so this class closes any socket that the actor never took over or that connects after the actor has stopped. Thread-safe.</summary>
 internal sealed class ActorConnector(INetwork network)
 {
     private readonly Lock _gate = new();
@@ -25,7 +22,7 @@ internal sealed class ActorConnector(INetwork network)
         }
     });
 
-    /// <summary>Records that the actor has received a connect result, and owns the socket from now on.</summary>
+    /// <summary>Records that the actor has received the result of a connection attempt. From now on the actor must close the socket itself.</summary>
     public void Take(ConnectedSocket? socket)
     {
         lock (_gate)

@@ -5,10 +5,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>
-/// The full resynchronisations of the attached replicas: hosts <see cref="FullSyncQueue"/> inside the keyspace actor, takes the snapshots and hands their
-/// pieces to the actors of the replicas.
-/// </summary>
+/// <summary>Runs the full resynchronisations of this node's replicas inside the keyspace actor. It drives the <see cref="FullSyncQueue"/>, takes the snapshots, and passes them in chunks to the actor that sends to each replica.</summary>
 internal sealed class FullSyncCoordinator(
     ReplicationContext context, AttachedReplicas replicas, ReplicationHistory history, FullSyncSettings settings, Func<int> streamDatabase)
 {
@@ -28,10 +25,7 @@ internal sealed class FullSyncCoordinator(
 
     private long Now => context.MonotonicMs;
 
-    /// <summary>
-    /// Queues a replica for a full resynchronisation. It gets a snapshot of its own if it needs the length in advance (it does not support the EOF marker) or
-    /// wants only a part of the data.
-    /// </summary>
+    /// <summary>Queues a replica for a full resynchronisation. The replica gets an unshared snapshot if it needs the snapshot's length in advance (it does not support the EOF marker) or has asked for a filtered snapshot.</summary>
     public void Ask(SharedReplicaLinkState feed)
     {
         var handshake = feed.Session.Handshake;
@@ -132,7 +126,7 @@ internal sealed class FullSyncCoordinator(
             return;
         }
 
-        // A filtered snapshot is never shared between replicas, so it is enough to read the filter from the first replica's handshake.
+        // A replica that asks for a filtered snapshot (REPLCONF rdb-filter-only) never shares it with others, so only the first replica's handshake needs checking for a filter.
         var handshake = replicas.Find(numbers[0])?.Feed.Session.Handshake;
         var isForValkey = numbers.Any(number => replicas.Find(number)?.Feed.Dialect == Dialect.Valkey9);
         if (handshake is { ExcludesData: true })
@@ -193,9 +187,7 @@ internal sealed class FullSyncCoordinator(
         Perform();
     }
 
-    /// <summary>
-    /// Disconnects a replica that cannot hold a key of the snapshot, before it gets that key. The snapshot goes on without it when its connection has ended.
-    /// </summary>
+    /// <summary>Disconnects a replica that does not support some key in the snapshot, before that key is sent to it. The snapshot continues for the other replicas once the connection has closed.</summary>
     private bool DropIfUnable(long number, SnapshotDump snapshot)
     {
         if (replicas.Find(number)?.Feed is not { } feed || snapshot.NewerKeys.FirstOrDefault(key => !feed.Dialect.Holds(key.Feature)) is not { } obstacle)

@@ -2,7 +2,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>FAILOVER as the keyspace performs it: hosts <see cref="FailoverCoordinator"/> inside the keyspace actor.</summary>
+/// <summary>Implements the FAILOVER command by running a <see cref="FailoverCoordinator"/> inside the keyspace actor.</summary>
 internal sealed class PlannedFailover(ReplicationContext context, ReplicationHistory history, ReplicaRoster roster, ReplicationRole role,
     OutgoingReplicationStream stream, IReplicationListener listener)
 {
@@ -61,10 +61,7 @@ internal sealed class PlannedFailover(ReplicationContext context, ReplicationHis
         Perform();
     }
 
-    /// <summary>
-    /// Whether a REPLCONF GETACK, which moves the offset, may be appended. During a failover only one is allowed, at the start, which saves waiting up to a
-    /// second for the replicas' periodic confirmations.
-    /// </summary>
+    /// <summary>Whether the master may append a REPLCONF GETACK to the replication stream, which advances the offset. A planned failover allows just one, at its start, to avoid waiting up to a second for the replicas' periodic confirmations.</summary>
     public bool MayAskForConfirmation()
     {
         if (!IsUnderWay)

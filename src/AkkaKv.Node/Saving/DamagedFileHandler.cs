@@ -11,7 +11,7 @@ namespace AkkaKv.Node.Saving;
 /// <param name="machine">The node's clock, disk and network.</param>
 /// <param name="files">The node's data files.</param>
 /// <param name="quorum">This node's name and the members of its shard's quorum; null if the shard has no quorum.</param>
-/// <param name="shard">Returns the current facts about the shard, on any thread.</param>
+/// <param name="shard">Returns the node's current cluster id, shard name and master. May be called on any thread.</param>
 /// <param name="others">Asks the other quorum members for their replication state.</param>
 /// <param name="log">The log for messages about the damaged files.</param>
 internal sealed class DamagedFileHandler(
@@ -22,9 +22,7 @@ internal sealed class DamagedFileHandler(
 
     /// <summary>Moves the damaged data files aside if the shard can do without them.</summary>
     /// <param name="damage">A description of the damage in the data files.</param>
-    /// <param name="done">
-    /// Called once, on any thread: with null if the files are out of the way, or else with why the node does not start and what to do.
-    /// </param>
+    /// <param name="done">Called once, on any thread. Its argument is null if the damaged files were moved aside; otherwise it is a message that says why the node cannot start and what to do.</param>
     /// <param name="cancellation">Cancelled when the node is stopping.</param>
     public void MoveAside(string damage, Action<string?> done, CancellationToken cancellation)
     {

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>Converts a node's settings into the inputs of the sentinel core.</summary>
 internal static class SentinelConfiguration
 {
-    /// <summary>The declared voters' ids; a sentinel without declared voters votes alone. Null if all sentinels that watch the same master vote.</summary>
+    /// <summary>The ids of the sentinels configured as voters, or only this sentinel if none are configured. Null if every sentinel that watches the same master may vote.</summary>
     public static DeclaredVoters? Voters(NodeSettings settings) => settings.FindsVoters ? null
         : settings.Sentinel.Voters.Count == 0 ? DeclaredVoters.Of(SentinelIds.Of(settings.Cluster.Name, settings.Name))
         : DeclaredVoters.Of(
@@ -65,13 +65,13 @@ internal static class SentinelConfiguration
             [.. known.Sentinels.Select(sentinel => new KnownSentinel(sentinel.Id, Address(sentinel.Address)))],
             null)
         {
-            // The configuration is never updated, so after a disk loss it may be long out of date.
+            // The sentinel never updates its configuration, so a master's state taken from there after a disk loss may be long out of date.
             MayHaveForgotten = true,
             IsConfirmed = known.Sentinels.Count > 0,
         };
     }
 
-    /// <summary>The settings of a master. <see cref="ConfiguredLogin"/> adds the password.</summary>
+    /// <summary>Converts a watched master's configuration into the sentinel's settings for that master. <see cref="ConfiguredLogin"/> adds the password separately.</summary>
     public static MasterSettings Master(WatchedMasterSettings master) => new()
     {
         Name = master.Name,
@@ -94,7 +94,7 @@ internal static class SentinelConfiguration
 
     private static HostPort Address(HostPort address) => new(address.Host, address.Port);
 
-    /// <summary>The options of the whole sentinel: those that SENTINEL CONFIG SET changed, or as declared.</summary>
+    /// <summary>Returns the sentinel-wide options: the saved ones if SENTINEL CONFIG SET has changed them, otherwise those from the configuration.</summary>
     public static SentinelOptions Options(SentinelSettings settings, SentinelState state, bool hasShards, string peerPassword) =>
         (state.Options ?? new SentinelOptions
         {

@@ -53,7 +53,7 @@ internal sealed class SentinelGlobalState(
     /// <inheritdoc/>
     public void ChangeOptions(SentinelOptions options)
     {
-        // Saved options override the configuration from then on, so the end of a restore must not save them.
+        // When a restore ends, save only that fact and not the sentinel's other options, because saved options would override the configuration from then on.
         if (profile.Options.AwaitsRestore && !options.AwaitsRestore)
         {
             profile.Options = profile.Options with { AwaitsRestore = false };

@@ -18,7 +18,7 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
     /// <summary>The sentinel state that sentinel.json holds, or will hold after the next write.</summary>
     public SentinelState State { get; private set; } = state;
 
-    /// <summary>Whether the sentinel's state has changes that no write has picked up.</summary>
+    /// <summary>Whether the sentinel's state has changes that are neither saved nor part of a running write to the state file.</summary>
     public bool IsDirty { get; private set; }
 
     /// <summary>Reads the sentinel's state. If the sentinel was started with a sentinel.conf, that file is kept up to date from now on.</summary>
@@ -46,7 +46,7 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
     }
 
     /// <summary>Starts to write the sentinel's state, unless a write is running.</summary>
-    /// <param name="ended">Called on another thread when it is time for <see cref="EndWrite"/>.</param>
+    /// <param name="ended">Called on another thread when the write of the state file has finished and <see cref="EndWrite"/> should be called.</param>
     public void BeginWrite(Action ended)
     {
         if (_running is not null)
@@ -62,10 +62,7 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         });
     }
 
-    /// <summary>
-    /// Waits for the running write, if any, and reports its changes as durable. Returns null, or an error text; then the changes stay pending, and no vote
-    /// leaves this process.
-    /// </summary>
+    /// <summary>Waits for the running write of the sentinel's state file, if any, and reports its changes as durable. Returns null on success. On failure it returns the error text; the changes stay pending, and the sentinel sends no votes.</summary>
     public string? EndWrite()
     {
         if (_running is not { } write)
@@ -103,7 +100,7 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         return null;
     }
 
-    /// <summary>Writes the state and waits for the disk, for an operator's command whose reply says whether that worked.</summary>
+    /// <summary>Writes the sentinel's state file and waits until it is durable. Used for operator commands whose reply must say whether saving succeeded.</summary>
     public string? Write()
     {
         EndWrite();
@@ -111,7 +108,7 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         return EndWrite();
     }
 
-    /// <summary>Waits for the running write, because the sentinel's next incarnation reads the file.</summary>
+    /// <summary>Waits until any write of the sentinel's state file has finished, because the sentinel reads that file when it restarts.</summary>
     public void Close()
     {
         EndWrite();
@@ -139,7 +136,7 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
     }
 
     /// <param name="State">The sentinel state being written.</param>
-    /// <param name="CallbackCount">The number of waiting callbacks whose changes this write contains.</param>
+    /// <param name="CallbackCount">How many of the callbacks that wait for durability are due once this write of the state file has finished.</param>
     /// <param name="Outcome">The result of the write, set by the writing thread.</param>
     private sealed record RunningWrite(SentinelState State, int CallbackCount, WriteOutcome Outcome);
 

@@ -58,7 +58,7 @@ public enum ValueFeature
     /// <summary>Hash fields that expire.</summary>
     FieldExpiry,
 
-    /// <summary>A stream's record of idempotent producers, its settings for that, or entries released by XNACK.</summary>
+    /// <summary>Stream state that Redis 7.0 does not support: idempotent producers, their settings, or entries released by XNACK.</summary>
     StreamState,
 
     /// <summary>A function library (not a value) that registers its functions through Valkey's global <c>server</c>.</summary>
@@ -75,7 +75,7 @@ public enum ValueFeature
 }
 
 /// <summary>A key, function library or search index that some kinds of receiving server cannot store.</summary>
-/// <param name="Key">The key, the first line of a library, or the name of a search index.</param>
+/// <param name="Key">Identifies the incompatible item: a key's name, the first line of a function library, or a search index's name.</param>
 /// <param name="Feature">The feature that not every server supports.</param>
 public sealed record IncompatibleKey(byte[] Key, ValueFeature Feature)
 {
@@ -108,7 +108,7 @@ public sealed record IncompatibleKey(byte[] Key, ValueFeature Feature)
     public static IncompatibleKey? OfIndexes(IReadOnlyList<byte[][]> definitions) =>
         definitions is [[_, var name, ..], ..] ? new IncompatibleKey(name, ValueFeature.SearchIndex) : null;
 
-    /// <summary>A key in quotes, with every byte escaped that could break a log line or an error reply.</summary>
+    /// <summary>Returns a key's name in quotes, escaping every byte that could break a log line or an error reply.</summary>
     public static string Quote(ReadOnlySpan<byte> key)
     {
         var text = new StringBuilder("\"");
@@ -145,7 +145,7 @@ public static class DialectCapabilities
         _ => CoreHolds(dialect.Core(), feature),
     };
 
-    /// <summary>The same kind of server, but without modules.</summary>
+    /// <summary>Returns the server dialect with the same support for core data types, ignoring modules, vector sets and search.</summary>
     public static Dialect Core(this Dialect dialect) => dialect switch
     {
         Dialect.CurrentWithoutModules or Dialect.CurrentWithoutSearch => Dialect.Current,

@@ -3,7 +3,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// <summary>The record kinds of an RDB file that are not a key with its value (rdb.h of Redis 7).</summary>
 internal static class RdbOpcode
 {
-    /// <summary>In Redis 8.6, module metadata for the next key. In Valkey's files, slots that were being imported.</summary>
+    /// <summary>The RDB opcode that Redis 8.6 uses for module metadata of the next key, and Valkey uses for slots that were being imported.</summary>
     public const byte KeyMetadata = 243;
     public const byte SlotInfo = 244;
     public const byte Function2 = 245;

@@ -51,8 +51,7 @@ internal sealed class ClientScriptLoader(RoutedClient client)
             Scripts.Clear();
         }
 
-        // A request that has no route to a shard was answered by the router, with its own reply or one merged from several shards. When the router itself
-        // refuses a request, no master has checked the user's permissions yet.
+        // A request with no route to a shard got its reply from the router, which either produced it or merged it from several shards. If the router refused the request, no master has checked the user's permissions, so the script must not be recorded.
         var isUnchecked = request.Lane is null && (request.IsQueued || RouterErrors.IsError(reply));
         if (request.Command.Action != RouterAction.DefineScript || MayBeDenied(reply) || isUnchecked)
         {
@@ -63,10 +62,7 @@ internal sealed class ClientScriptLoader(RoutedClient client)
         Scripts.Add(client.Loop.Requests.Parse(request)[isLoaded ? 2 : 1], isLoaded);
     }
 
-    /// <summary>
-    /// Whether a reply may be an ACL denial. Masters load the router's scripts without an ACL check, so a user who may only run EVALSHA must not be able to add
-    /// a script.
-    /// </summary>
+    /// <summary>Whether a reply may be an ACL denial, in which case the router must not remember the request's script. Masters load the router's scripts without an ACL check, so a user who may only run EVALSHA could otherwise add scripts.</summary>
     private static bool MayBeDenied(ReadOnlySpan<byte> reply) =>
         reply.StartsWith("-NOPERM "u8) || reply.StartsWith("-NOAUTH "u8) || RouterErrors.HidesReply(reply) || reply.StartsWith("-ERR unknown "u8)
         || reply.StartsWith("-ERR Error compiling "u8) || RouterErrors.SaysNotExecuted(reply);

@@ -16,7 +16,7 @@ internal sealed class RequestSender(RoutedClient client)
 
     public MasterConnection? FindConnection(Request request, ClientShardRoute lane) => lane.FindConnection(MayShare(request), request.Command.MayWrite);
 
-    /// <summary>After PSYNC, passes a request through without expecting a reply. Returns false before PSYNC.</summary>
+    /// <summary>If the client has sent PSYNC, forwards its request to the master without expecting a reply. Otherwise does nothing and returns false.</summary>
     public bool TryTunnel(Request request)
     {
         if (_tunnel is null)
@@ -51,7 +51,7 @@ internal sealed class RequestSender(RoutedClient client)
         client.Queue.Split(request);
         var command = request.Command;
 
-        // Wait for the replies that show whether the transaction has failed, before it is queued again.
+        // Before the router queues a transaction again on a master, it waits for the outstanding replies, which show whether the transaction has already failed.
         if (request.Transaction is not null && client.Lanes.InFlight > 0
             && (!ClientTransactions.Continues(request, own) || request is { IsQueued: false, Transaction.IsBrokenElsewhere: true }))
         {
@@ -124,7 +124,7 @@ internal sealed class RequestSender(RoutedClient client)
         client.Replies.Answer(request, default);
     }
 
-    /// <summary>CLIENT CACHING applies to the next command, on whichever shard, and must not stay set for a later one.</summary>
+    /// <summary>Sets or clears CLIENT CACHING on a master connection before a request is sent. The flag must apply to the client's next command, whichever shard gets it, and must not stay set for a later command.</summary>
     private void SetCaching(Request request, DedicatedConnection own)
     {
         if (client.State.CachingWord is not { } word)
@@ -149,7 +149,7 @@ internal sealed class RequestSender(RoutedClient client)
             }
         }
 
-        // Any command except CLIENT clears the caching flag, and every user may send HELLO.
+        // To clear the connection's CLIENT CACHING flag, send HELLO: any command except CLIENT clears the flag, and ACLs allow HELLO for every user.
         var wanted = request.Transaction?.HasCaching ?? request.HasCaching;
         if (wanted != own.HasCaching)
         {

@@ -16,7 +16,7 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
 
     protected override long Id { get; } = shard.Loop.Host.NextClientId();
 
-    /// <summary>Notes a client for the next report, so that CLIENT LIST does not show it as idle.</summary>
+    /// <summary>Adds a client to the router's next activity report to the master, so that the master's CLIENT LIST does not show that client as idle.</summary>
     public void NoteActivity(long clientId, string command)
     {
         if (IsUsable && IsTrusted && IsIdle)
@@ -36,7 +36,7 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
         _activity.Clear();
     }
 
-    /// <summary>Asks the master for its status report unless there is a recent one. Returns whether a report is awaited.</summary>
+    /// <summary>Asks the master for its status report unless there is a recent one. Returns true if the caller should wait for a new report.</summary>
     public bool Refresh()
     {
         if (!IsTrusted || Loop.NowMs - _reportedAtMs < ReportAgeMaxMs)

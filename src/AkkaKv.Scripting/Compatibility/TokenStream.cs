@@ -1,6 +1,6 @@
 namespace AkkaKv.Scripting.Compatibility;
 
-/// <summary>The tokens of a chunk, which the translator reads in order. Unexpected tokens get Lua 5.1's error messages.</summary>
+/// <summary>The tokens of a Lua script, which the script translator reads in order. An unexpected token produces the same error message as in Lua 5.1.</summary>
 internal sealed class TokenStream
 {
     /// <summary>How deep expressions and blocks may nest, as in Lua 5.1.</summary>
@@ -51,7 +51,7 @@ internal sealed class TokenStream
     /// <summary>Creates a syntax error at the current token, worded as in Lua 5.1.</summary>
     public SyntaxException Error(string message)
     {
-        // Lua 5.1 treats a zero byte as no token.
+        // As in Lua 5.1, the error message leaves out "near ..." if the offending token is a zero byte.
         var shown = _lexer.Shown(Current);
         return new SyntaxException(shown == "char(0)" ? message : message + " near '" + shown + "'", Current.Line);
     }
@@ -94,7 +94,7 @@ internal sealed class TokenStream
         throw openedAtLine == Current.Line ? Expected(shown) : Error($"'{shown}' expected (to close '{opener}' at line {openedAtLine})");
     }
 
-    /// <summary>Consumes a name.</summary>
+    /// <summary>Consumes a Lua identifier and returns its text.</summary>
     public string Name()
     {
         if (Current.Kind != TokenKind.Name)

@@ -47,7 +47,7 @@ public sealed class AggregateRequest : IQueryRequest
     /// <summary>The maximum memory that one run of the aggregation may hold, in bytes.</summary>
     internal long BytesMax { get; set; } = AggregateLimits.QueryBytesMax;
 
-    /// <summary>Reads a whole request, from the command's name on. The result keeps nothing of <paramref name="arguments"/>.</summary>
+    /// <summary>Parses a whole FT.AGGREGATE request, including the command name. The result holds no references into <paramref name="arguments"/>.</summary>
     /// <param name="arguments">The arguments of FT.AGGREGATE.</param>
     /// <param name="definition">The definition of the queried index.</param>
     /// <param name="defaultDialect">The dialect to use without DIALECT.</param>

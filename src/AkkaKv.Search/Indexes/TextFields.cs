@@ -35,7 +35,7 @@ internal sealed class TextFields
 
     public int CountPerWord(int bit) => _countsPerWord[bit];
 
-    /// <summary>How often words occur, each counted with its field's weight.</summary>
+    /// <summary>Returns the weighted term frequency of the given word occurrences: each occurrence counts with the weight of its text field.</summary>
     public int FrequencyOf(ReadOnlySpan<ulong> occurrences)
     {
         long frequency = 0;

@@ -1,6 +1,6 @@
 namespace AkkaKv.Search.Matching;
 
-/// <summary>Compares term names, and allows collection lookups by span.</summary>
+/// <summary>Compares the byte strings that name a search index's terms, and lets dictionaries look them up by span.</summary>
 internal sealed class TermNameComparer : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>
 {
     public bool Equals(byte[]? x, byte[]? y) => x.AsSpan().SequenceEqual(y);

@@ -2,10 +2,7 @@ using AkkaKv.Search.Documents;
 
 namespace AkkaKv.Search.Searching;
 
-/// <summary>
-/// The order of a result. With SORTBY it is by that value, and documents without one come last in both directions. Otherwise it is by falling score, and
-/// then by the distance of KNN. The key breaks the remaining ties.
-/// </summary>
+/// <summary>The sort order of search results. With SORTBY they are sorted by that field, and documents without it come last in either direction. Otherwise they are sorted by descending score, then by KNN distance. Remaining ties are broken by key name.</summary>
 internal sealed class ResultOrder(SearchPlan plan, QueryWorkMeter meter)
 {
     private readonly bool _isByValue = plan.SortBy is not null;
@@ -20,7 +17,7 @@ internal sealed class ResultOrder(SearchPlan plan, QueryWorkMeter meter)
         return order != 0 ? order : CompareKeys(left.Key, right.Key);
     }
 
-    /// <summary>The order in which KNN chooses its documents.</summary>
+    /// <summary>Compares search results as KNN does to select the nearest documents: by vector distance, then by key name.</summary>
     public int CompareNearness(ResultRow left, ResultRow right)
     {
         int order = left.Nearness.CompareTo(right.Nearness);

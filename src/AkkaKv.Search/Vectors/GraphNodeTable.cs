@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Search.Vectors;
 
-/// <summary>Maps numbers to graph nodes. It allocates pages only where there are nodes, so it never copies or clears much at once.</summary>
+/// <summary>A sparse array of HNSW graph nodes, indexed by number. It allocates pages only for ranges that contain nodes, so it never has to copy or clear much memory at once.</summary>
 internal sealed unsafe class GraphNodeTable(NativeHeap heap)
 {
     private const int PageBits = 8;
@@ -16,13 +16,13 @@ internal sealed unsafe class GraphNodeTable(NativeHeap heap)
     /// <summary>The number of graph nodes in the table.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The node with a number, or null.</summary>
+    /// <summary>The HNSW graph node at the given index of the table; null if there is none.</summary>
     public GraphNode* this[int number] =>
         (uint)number >> PageBits < (uint)_pageCount && _pages[number >> PageBits].Slots != null
             ? _pages[number >> PageBits].Slots[number & (PageSlots - 1)]
             : null;
 
-    /// <summary>Allocates the table entry for a number, so that <see cref="Put"/> cannot fail until an entry is cleared.</summary>
+    /// <summary>Allocates memory for the given index of the graph node table, so that <see cref="Put"/> at that index cannot fail. The guarantee ends when any entry is cleared.</summary>
     public void Reserve(int number)
     {
         if (number >> PageBits >= _pageCount)
@@ -40,7 +40,7 @@ internal sealed unsafe class GraphNodeTable(NativeHeap heap)
         new Span<nint>(page->Slots, PageSlots).Clear();
     }
 
-    /// <summary>Stores a node under a number whose entry is reserved or occupied.</summary>
+    /// <summary>Stores an HNSW graph node at the given index of the table. The index must be reserved or already occupied.</summary>
     public void Put(int number, GraphNode* node)
     {
         var page = _pages + (number >> PageBits);
@@ -54,7 +54,7 @@ internal sealed unsafe class GraphNodeTable(NativeHeap heap)
         *slot = node;
     }
 
-    /// <summary>Removes the node stored under a number, which must have one.</summary>
+    /// <summary>Removes the graph node at the given index of the table. The index must be occupied.</summary>
     public void Clear(int number)
     {
         var page = _pages + (number >> PageBits);
@@ -69,7 +69,7 @@ internal sealed unsafe class GraphNodeTable(NativeHeap heap)
         page->Slots = null;
     }
 
-    /// <summary>Removes a node from a gapless table whose nodes have their numbers as ids, and moves the last node into the gap.</summary>
+    /// <summary>Removes a graph node and moves the table's last node into its place, giving it the removed node's id. The table must have no gaps, and each node's id must equal its index.</summary>
     public void FillGapOf(GraphNode* node)
     {
         var last = this[Count - 1];

@@ -6,7 +6,7 @@ namespace AkkaKv.Search.Vectors;
 /// <summary>One KNN search. It records hits by document id, because those stay stable while graph nodes are added and removed.</summary>
 internal sealed class NearestSearch(VectorQuery query, KnnSearchOptions request, Func<int, bool>? filter, IReadOnlyList<int>? candidates) : IGraphNodeLabeler
 {
-    // The cost of adding a hit to the heap or removing one, measured in callback calls.
+    // The work charged to the vector search's budget for adding a hit to the result heap or removing one, as an equivalent number of callback calls.
     private const int CallsPerHeapChange = 4;
 
     private readonly VectorIndex _index = query.Index;
@@ -23,8 +23,7 @@ internal sealed class NearestSearch(VectorQuery query, KnnSearchOptions request,
             yield break;
         }
 
-        // Documents that are removed after they were found leave gaps. Then the search is repeated with more spare hits, until those cover the gaps or all
-        // documents.
+        // Documents may be deleted while the KNN search runs, leaving too few hits. In that case, repeat the search asking for more hits, until enough remain or no documents are left out.
         for (long wanted = request.Count; ; wanted = (2 * wanted) + 16)
         {
             var changes = _index.Changes;
@@ -158,7 +157,7 @@ internal sealed class NearestSearch(VectorQuery query, KnnSearchOptions request,
 
         for (var position = 0; position < walk.FoundCount; position++)
         {
-            // Recompute the distance: the graph's has only 32 bits, and the vector may have changed.
+            // Recompute each candidate's distance from the query: the HNSW search kept it with only 32-bit precision, and the vector may have changed since.
             var found = walk.FoundAt(position);
             if (GraphCandidate.DistanceOf(found) <= (float)_hits.DistanceMax)
             {
@@ -172,7 +171,7 @@ internal sealed class NearestSearch(VectorQuery query, KnnSearchOptions request,
         }
     }
 
-    /// <summary>Drops the hits whose documents were removed, or whose vectors are now farther away than documents that were left out.</summary>
+    /// <summary>Rechecks the KNN search's hits against the current index. Drops a hit if its document was removed, or if its vector has changed and is now farther from the query than documents that the search rejected.</summary>
     private IEnumerable<WorkStep> KeepCurrentHits()
     {
         var old = _hits;

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Search.Vectors;
 
-/// <summary>The working memory of one search. It grows with the index, so the index keeps one for the next search.</summary>
+/// <summary>The working memory of one vector search. Its size grows with the index, so the index keeps one instance for reuse by the next search.</summary>
 internal sealed class VectorSearchWorkspace : IDisposable
 {
     private readonly VectorIndex _index;

@@ -31,11 +31,11 @@ internal sealed class WatchedReplica : WatchedInstance
         : base(monitor, former.Link, InstanceRole.Replica)
     {
         Inherit(former);
-        // The former master still reports itself as master, or will when it returns, although the current configuration did not order that.
+        // The former master still reports the master role, or will once it is back. Flag it, so that this is not mistaken for a promotion by a running failover.
         CameBack = true;
     }
 
-    /// <summary>Creates the entry of a replica that remains a replica under a new master, without its failover state.</summary>
+    /// <summary>Copies the sentinel's state for a replica that stays a replica under a new master, leaving out its failover progress.</summary>
     public WatchedReplica(MonitorState monitor, WatchedReplica former)
         : base(monitor, former.Link, InstanceRole.Replica)
     {
@@ -86,7 +86,7 @@ internal sealed class WatchedReplica : WatchedInstance
 
     public bool IsAnnounced { get; set; } = true;
 
-    /// <summary>The node or its master has reported this address. Otherwise the address was configured, or came from another sentinel.</summary>
+    /// <summary>Whether the replica's address was reported by the replica itself or by its master, rather than configured or learned from another sentinel.</summary>
     public bool IsReported { get; set; }
 
     /// <summary>Whether this supposed replica is really the master itself, known under another address.</summary>

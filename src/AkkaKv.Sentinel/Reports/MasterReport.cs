@@ -32,7 +32,7 @@ public sealed record MasterReport(
     /// <summary>The number of quorum members, of which a majority confirms each write; 0 without a quorum.</summary>
     public int DataNodesCounting { get; init; }
 
-    /// <summary>Whether the quorum may have acknowledged writes whose loss no user has accepted.</summary>
+    /// <summary>Whether the shard may have acknowledged writes through its quorum that must still be preserved, because no operator has agreed to lose them.</summary>
     public bool HasPast { get; init; }
 
     /// <summary>Builds the report on the master that a monitor watches.</summary>
@@ -115,7 +115,7 @@ public sealed record PeerReport(string Id, HostPort Address, bool IsDown, bool S
     internal static PeerReport Of(PeerSentinel peer) => new(peer.Id, peer.Address, peer.IsDown, peer.SeesMasterDown);
 }
 
-/// <summary>A failover, with relative times that are meaningful outside the monitor.</summary>
+/// <summary>A report on one failover. Its times are relative, so that they can be read without the sentinel's monotonic clock.</summary>
 /// <param name="Epoch">The failover's election epoch.</param>
 /// <param name="From">The address of the master before the failover.</param>
 /// <param name="To">The promoted replica; null when none was chosen.</param>

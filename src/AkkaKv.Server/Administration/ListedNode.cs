@@ -13,7 +13,7 @@ namespace AkkaKv.Server.Administration;
 /// <param name="Slots">The slots that the node serves as a master.</param>
 internal sealed record ListedNode(string Id, HostPort Address, string[] Flags, string MasterId, IReadOnlyList<SlotRange> Slots)
 {
-    /// <summary>Whether this is the node that was asked.</summary>
+    /// <summary>Whether this line of CLUSTER NODES describes the node that answered the command (the <c>myself</c> flag).</summary>
     public bool IsMyself => Flags.Contains("myself");
 
     /// <summary>Whether the node is its shard's master.</summary>

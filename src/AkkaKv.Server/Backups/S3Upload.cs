@@ -99,7 +99,7 @@ internal sealed class S3Upload(S3RequestRunner calls, string key) : IUpload
         }
         catch (AmazonS3Exception e) when (e.ErrorCode == "NoSuchUpload")
         {
-            // An earlier attempt whose reply was lost may have completed the upload.
+            // S3 no longer knows the multipart upload. Check whether the object exists, because an earlier attempt may have completed the upload and only its reply was lost.
             IsLost = !await ExistsAsync(s3, limit);
             if (IsLost)
             {

@@ -22,7 +22,7 @@ internal enum HttpReadStatus
 /// <param name="KeepsAlive">The client may send another request on the same connection.</param>
 internal readonly record struct HttpRequest(string Method, string Path, bool KeepsAlive)
 {
-    /// <summary>The longest request that is read.</summary>
+    /// <summary>The maximum length of an HTTP request, in bytes.</summary>
     public const int LengthMax = 8 * 1024;
 
     private static readonly SearchValues<byte> TokenEnds = SearchValues.Create(" \t\r\n"u8);
@@ -36,7 +36,7 @@ internal readonly record struct HttpRequest(string Method, string Path, bool Kee
         request = default;
         length = received.IndexOf("\r\n\r\n"u8) + 4;
 
-        // A RESP request has no empty line, and its client should not have to wait to learn that this is the wrong port.
+        // Refuse a RESP request sent to the HTTP port at once. It lacks the empty line that ends HTTP headers, so its client would otherwise be left waiting.
         if (received is [(byte)'*', ..])
         {
             return HttpReadStatus.Refused;

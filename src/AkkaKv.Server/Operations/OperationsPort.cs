@@ -16,7 +16,7 @@ namespace AkkaKv.Server.Operations;
 /// <summary>A node's HTTP port for operators: health checks, metrics, and the status page with its data.</summary>
 internal static class OperationsPort
 {
-    /// <summary>Opens the port of a node, which need not have started yet; null if its settings have none.</summary>
+    /// <summary>Opens a node's HTTP port, possibly before the node has started. Returns null if no HTTP port is configured.</summary>
     /// <exception cref="NodeStartException">The HTTP port cannot be opened.</exception>
     public static HttpPort? Open(NodeSettings settings, NodeQueries node)
     {

@@ -1,6 +1,6 @@
 namespace AkkaKv.Slots;
 
-/// <summary>Builds a <see cref="ZoneLayout"/> from the nodes' reports, and decides whether nodes are healthy enough for a repair.</summary>
+/// <summary>Builds a <see cref="ZoneLayout"/> from the nodes' reports, and decides whether the nodes are healthy enough to be reassigned to repair the shards' spread over zones.</summary>
 internal sealed class ZoneLayoutReader(NodeRoster roster, ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {
     private Dictionary<ShardNode, long> _downSince = [];
@@ -48,14 +48,14 @@ internal sealed class ZoneLayoutReader(NodeRoster roster, ShardAssignmentTimeout
             return null;
         }
 
-        // After a handover, the master may not be a quorum member yet.
+        // Always count the master as a member of its shard: right after a planned failover it may not be in the quorum's member list yet.
         var counting = roster.QuorumMembers.GetValueOrDefault(shard.Name);
         List<ShardNode> members = [shard.Master, .. present.Where(node => node != shard.Master && counting?.Contains(node.ToString()) != false)];
         var isAnyAway = counting is null
             ? shard.Replicas.Any(node => node.IsDown ? now - _downSince[node] < times.ReplaceAfterMs : !roster.Nodes.ContainsKey(node))
             : counting.Except(shard.Nodes.Intersect(members).Select(node => node.ToString())).Any();
 
-        // While a shard is one replica short because of a zone repair, a stopping member waits for the repair to finish.
+        // Tolerate one stopping member while a repair of the shard's zone placement has left it a replica short, because that member waits for the repair to finish.
         var leavingMax = members.Count < roster.NodesPerShard ? 1 : 0;
         return isAnyAway || members.Count(node => roster.IsLeaving(node, now)) > leavingMax || !members.TrueForAll(CanTakePart) ? null : members;
     }

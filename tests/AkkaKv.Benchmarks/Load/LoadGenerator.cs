@@ -51,7 +51,7 @@ internal sealed class LoadGenerator : IDisposable
         return OperatingSystem.IsLinux();
     }
 
-    /// <summary>Sends a request once for each of <paramref name="count"/> numbers from <paramref name="first"/> on.</summary>
+    /// <summary>Sends <paramref name="count"/> requests built from one template, numbered consecutively from <paramref name="first"/>.</summary>
     public static void Fill(int port, string request, long count, long first = 0)
     {
         using var generator = new LoadGenerator(port, 1) { _nextRequest = first };

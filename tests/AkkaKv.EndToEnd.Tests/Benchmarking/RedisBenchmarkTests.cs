@@ -4,7 +4,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Benchmarking;
 
-/// <summary>The real redis-benchmark: that its tests run, not how fast.</summary>
+/// <summary>Checks that the real redis-benchmark runs its tests against AkkaKv without errors. Speed is not measured.</summary>
 [Collection(SharedNode.Collection)]
 public sealed class RedisBenchmarkTests(SharedNode node)
 {

@@ -5,9 +5,7 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>
-/// Libraries and frameworks use search as their users do. Each drops its indexes again, and each expects the same answers from every kind of server.
-/// </summary>
+/// <summary>Tests search through real client libraries and frameworks, used as applications use them. Each test drops its indexes afterwards and expects the same answers from every kind of server.</summary>
 public abstract class SearchClientTests(ISharedServer server)
 {
     [Theory]

@@ -9,13 +9,13 @@ internal sealed class BlockingGenerator(Random random)
     private int _lastId;
 
     /// <summary>One step of a connection: a single request or a transaction.</summary>
-    /// <param name="mayWait">Whether the connection may be left waiting.</param>
+    /// <param name="mayWait">Whether the generated request may block the connection, as BLPOP does.</param>
     public string[] Step(bool mayWait)
     {
         int kind = random.Next(100);
         if (kind < 12)
         {
-            // Inside a transaction nothing waits.
+            // Blocking commands are safe to generate here, because they never block inside MULTI/EXEC.
             return ["MULTI", .. Enumerable.Range(0, random.Next(1, 7)).Select(_ => random.Next(4) == 0 ? Waiting() : Plain()), "EXEC"];
         }
 

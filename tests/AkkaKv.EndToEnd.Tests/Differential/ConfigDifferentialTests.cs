@@ -6,7 +6,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>CONFIG's parameters against those of the real servers.</summary>
+/// <summary>Compares AkkaKv's CONFIG parameters with those of real Redis and Valkey servers.</summary>
 public sealed class ConfigDifferentialTests
 {
     /// <summary>Unusual values for CONFIG SET, which almost every parameter rejects.</summary>

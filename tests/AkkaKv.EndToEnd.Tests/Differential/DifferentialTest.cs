@@ -10,7 +10,7 @@ internal static class DifferentialTest
 
     private const int RoundsDefault = 8;
 
-    /// <summary>The distance between the seeds of two rounds.</summary>
+    /// <summary>The amount by which the random seed increases from one test round to the next.</summary>
     private const int SeedsPerRound = 10_000;
 
     /// <summary>
@@ -39,7 +39,7 @@ internal static class DifferentialTest
     /// <param name="respVersion">The RESP version, 2 or 3.</param>
     /// <param name="count">The approximate number of commands per round. Each round starts with empty databases, and ends by comparing all data.</param>
     /// <param name="commands">Generators of one command each.</param>
-    /// <param name="readers">Commands that read a whole value, the key left out: GET, SMEMBERS, LRANGE 0 -1.</param>
+    /// <param name="readers">The commands that read a whole value, given without their key argument, such as GET, SMEMBERS or LRANGE 0 -1.</param>
     public static void Run(
         int seed, int respVersion, int count, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, params string[][] readers) =>
         Run(ReferenceServer.Redis70, seed, respVersion, count, commands, readers);

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Node;
 
-/// <summary>Large values are received directly into their final memory. They must stay intact whatever a client does with them.</summary>
+/// <summary>Tests that large values, which the server receives directly into the memory where they will be stored, stay intact whatever commands a client uses.</summary>
 public sealed class LargeValueTests
 {
     private static readonly int[] Lengths = [16_384, 32_768, 65_536, 1_000_001, 20_000_000];
@@ -126,7 +126,7 @@ public sealed class LargeValueTests
         using RespConnection client = await node.ConnectAsync();
         await client.CallAsync("CONFIG", "SET", "client-query-buffer-limit", "1mb");
 
-        // First grow the connection's buffer, so that much of the next request has arrived when its length is checked.
+        // First send a large request to grow the server's receive buffer, so that much of the next request has already arrived when the server checks its length.
         await client.CallAsync(["MSET", .. Enumerable.Range(0, 100).SelectMany(number => (string[])[$"key:{number}", Text(5000, number)])]);
         for (int i = 0; i < 3; i++)
         {
@@ -175,7 +175,7 @@ public sealed class LargeValueTests
         }
     }
 
-    /// <summary>Random letters with a prime period, so that a piece at the wrong offset is detected.</summary>
+    /// <summary>Returns random letters that repeat with a prime period, so that data copied to the wrong offset is detected.</summary>
     private static string Text(int length, int seed) => string.Create(length, new Random(seed), static (text, random) =>
     {
         Span<char> period = text[..Math.Min(text.Length, 100_003)];

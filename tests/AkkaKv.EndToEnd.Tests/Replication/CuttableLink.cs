@@ -22,7 +22,7 @@ internal sealed class CuttableLink : IDisposable
 
     public int Port { get; }
 
-    /// <summary>Each connection breaks when it has carried this many bytes from the target.</summary>
+    /// <summary>The proxy cuts each connection after forwarding this many bytes from the server to the client.</summary>
     public long CutAfter { get; set; } = long.MaxValue;
 
     /// <summary>Breaks the connections that are open; new ones are accepted.</summary>
@@ -75,7 +75,7 @@ internal sealed class CuttableLink : IDisposable
         }
         catch (Exception e) when (e is IOException or SocketException or ObjectDisposedException or InvalidOperationException)
         {
-            // The connection was cut.
+            // A proxied connection that breaks is expected, since the test cuts connections on purpose.
         }
 
         near.Dispose();

@@ -51,7 +51,7 @@ public sealed class DialectTests
         var id = client.Ask(add).Text;
         await AssertRefusedAsync(attached);
 
-        // A replica that attaches later is recognised as incompatible only when its snapshot is made.
+        // For a replica that connects after the unsupported key was written, the master notices the incompatibility only while it creates that replica's snapshot.
         using var late = new RealRedis(ReferenceServer.Valkey, follow);
         await Eventually.TrueAsync("the snapshot", async () => await master.InfoAsync("stats", "sync_full") == "2");
         await AssertRefusedAsync(late);

@@ -65,7 +65,7 @@ internal static class ServerContent
         _ => throw new InvalidOperationException($"a key of type {type}"),
     };
 
-    /// <summary>Servers print different numbers of digits, and only some keep the sign of zero.</summary>
+    /// <summary>Normalises a sorted set score for comparison, because servers print different numbers of digits and only some keep the sign of zero.</summary>
     private static string Score(string text) =>
         double.TryParse(text, CultureInfo.InvariantCulture, out var score) ? (score == 0 ? 0 : score).ToString("R", CultureInfo.InvariantCulture) : text;
 
@@ -78,10 +78,7 @@ internal static class ServerContent
         return pairs.Select((pair, index) => $"{Show(pair[0])} {Show(pair[1])} until {(expiries.IsError ? -1 : expiries[index].Integer)}");
     }
 
-    /// <summary>
-    /// Describes a stream without delivery counts, idle consumers and entries-read: the real servers do not propagate every change of those to their own
-    /// replicas either.
-    /// </summary>
+    /// <summary>Describes a stream for comparison between servers. Delivery counts, idle consumers and entries-read are left out, because even Redis and Valkey do not replicate every change to them.</summary>
     private static IEnumerable<string> Stream(RawConnection connection, string key)
     {
         yield return $"last id {Field(connection.Ask("XINFO", "STREAM", key), "last-generated-id")}";

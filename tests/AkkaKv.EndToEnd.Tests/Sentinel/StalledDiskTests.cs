@@ -14,13 +14,13 @@ public sealed class StalledDiskTests
         using var client = await RespConnection.OpenAsync(cluster.DataPorts[0]);
         Assert.Equal("OK", (await client.CallAsync("SET", "key", "before")).Text);
 
-        // The next write of the state opens this file, and opening a pipe blocks while nobody reads from it.
+        // Simulate a stalled disk by putting a named pipe where the sentinel next writes its state. Opening the pipe blocks because it has no reader.
         var temporary = Path.Combine(cluster.Directory, $"sentinel-{sentinel}", "sentinel.json.new");
         await Eventually.TrueAsync("the pipe", async () => (await TestProcess.RunAsync("mkfifo", temporary)).ExitCode == 0);
         using var administrator = await RespConnection.OpenAsync(sentinel);
         var change = administrator.CallAsync("SENTINEL", "SET", "mymaster", "parallel-syncs", "2");
 
-        // A lease lasts 1.6 s here, and writes wait one more second before they are refused.
+        // Keep writing for longer than it would take the master to refuse writes without lease renewals: the lease lasts 1.6 s in this test, and writes then wait one more second.
         for (var stalled = Stopwatch.StartNew(); stalled.Elapsed < TimeSpan.FromSeconds(4);)
         {
             Assert.Equal("OK", (await client.CallAsync("SET", "key", "during")).Text);

@@ -32,7 +32,7 @@ public static class QueueElementsChecker
                 violations.Add(new Violation(Check, key, $"{element} was taken and never added"));
             }
 
-            // A new master that lacks the pop may return the element again, or keep it.
+            // If a failover lost the pop, the element is back in the queue on the new master, so it may be popped a second time or still be there at the end.
             bool mayReturn = MayBeLost(taking);
             if (!taken.Add(element) && !mayReturn && !takings.Any(other => other.Value == element && MayBeLost(other)))
             {

@@ -1,7 +1,7 @@
 namespace AkkaKv.Proof.Mutations;
 
 /// <summary>
-/// The mutants of the text files in this folder, one file for each topic:
+/// Reads the mutants (deliberate bugs for mutation testing) from the text files in this folder, one file per topic. The format is:
 /// <code>
 /// # what is wrong
 /// tests FILTER               or: scripted FILTER, or: end-to-end FILTER
@@ -10,7 +10,7 @@ namespace AkkaKv.Proof.Mutations;
 /// &lt; line as it is
 /// &gt; line as it becomes
 /// </code>
-/// A file can have several changes, a mutant several files. A line begins after the mark and a space.
+/// A mutant can change several source files, each in several places. A source line starts after its one-character prefix and a space.
 /// </summary>
 internal static class MutantList
 {

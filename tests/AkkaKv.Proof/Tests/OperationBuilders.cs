@@ -2,7 +2,7 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Tests;
 
-/// <summary>Short ways to write histories in tests. Times are microseconds.</summary>
+/// <summary>Shorthands for building histories of client operations in tests. Times are in microseconds.</summary>
 internal static class OperationBuilders
 {
     public const string Key = "k";

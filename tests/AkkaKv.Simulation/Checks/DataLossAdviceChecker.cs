@@ -5,10 +5,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>
-/// Checks the advice for a shard that waits for an operator to accept a loss: some log names the command, and the master's description of its members is
-/// consistent. The sentinel that receives the command first logs which node will lead.
-/// </summary>
+/// <summary>Checks the guidance that an operator gets when a shard is blocked until data loss is accepted. Some log must name SENTINEL ACCEPT-DATA-LOSS, and the master's description of its quorum members must be consistent. A sentinel that receives the command must log which node will be master before it accepts the loss.</summary>
 internal sealed partial class DataLossAdviceChecker
 {
     private const string Command = "SENTINEL ACCEPT-DATA-LOSS";
@@ -50,10 +47,7 @@ internal sealed partial class DataLossAdviceChecker
         }
     }
 
-    /// <summary>
-    /// A master knows that a member may have lost writes only because that member is connected and reports it. Counting it as absent would send the operator
-    /// looking for a node that is running.
-    /// </summary>
+    /// <summary>Checks that a master's problem report counts as connected every quorum member that it says may have lost writes. The master can only know of the loss from the connected member itself, and calling it absent would send the operator looking for a node that is running.</summary>
     private void CheckCount(Host master, string problem)
     {
         if (Account().Match(problem) is { Success: true, Groups: var account }
@@ -73,7 +67,7 @@ internal sealed partial class DataLossAdviceChecker
             return false;
         }
 
-        // A member that cannot load its files needs a repair first, and its own log says which.
+        // Leave out quorum members that cannot load their data files: such a member must be repaired first, and its own log explains how.
         var members = _world.DataHosts.Where(host => quorum.Members.Contains(host.Plan.DataAddress)).Select(_world.Monitoring.InfoOf)
             .Where(info => info?.Quorum is { IsLoading: false }).ToList();
         return members.Count == quorum.Members.Count && !members.Exists(info => info!.IsAtWork)

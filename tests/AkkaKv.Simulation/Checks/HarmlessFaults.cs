@@ -19,10 +19,10 @@ internal sealed class HarmlessFaults(IReadOnlyList<Fault> faults, bool isMasterS
     private static readonly string[] AtMaster = ["long-commands", "overload"];
     private static readonly string[] InBackground = ["stalled-fsyncs", "move-slots", "save", "rewrite"];
 
-    /// <summary>The harmless faults' feature names, by which <c>--with</c> selects simulations.</summary>
+    /// <summary>The names under which the simulator's <c>--with</c> option can select runs that inject these harmless faults (faults that must not cause a failover).</summary>
     public IEnumerable<string> Features => faults.Select(fault => $"harmless-{fault.Name}");
 
-    /// <summary>Draws a round of faults that the master must survive; null if the simulation has none.</summary>
+    /// <summary>Randomly picks a set of faults that the master must survive without a failover; null if this simulation is to inject none.</summary>
     public static HarmlessFaults? Draw(ClusterOptions options, SimulationRandom random)
     {
         var names = random.Pick(AtMaster, InBackground);
@@ -30,7 +30,7 @@ internal sealed class HarmlessFaults(IReadOnlyList<Fault> faults, bool isMasterS
         return faults.Count > 0 && random.Chance(Chance) ? new HarmlessFaults(faults, isMasterSlowed: names == AtMaster) : null;
     }
 
-    /// <summary>Runs the round of harmless faults in a healthy cluster.</summary>
+    /// <summary>Injects faults that the master should survive into a healthy cluster, and checks that no failover happens.</summary>
     public void Check(FaultContext scene)
     {
         var world = scene.World;

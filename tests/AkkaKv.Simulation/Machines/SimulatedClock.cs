@@ -5,7 +5,7 @@ namespace AkkaKv.Simulation.Machines;
 /// <summary>The clocks of one process.</summary>
 internal sealed class SimulatedClock(ProcessLifetime life, Hardware hardware) : IClock
 {
-    /// <summary>Each clock has an origin of its own, so that code that mixes their readings fails here.</summary>
+    /// <summary>Each simulated clock starts from a different value, so that code that mixes readings of different clocks fails in the simulation.</summary>
     private const long PreciseOriginMs = 70_000_000, LeaseOriginMs = 900_000_000;
 
     public long MonotonicMs => hardware.UptimeMs + (Scaled(Read() - hardware.SuspendedNs) / 1_000_000);
@@ -16,7 +16,7 @@ internal sealed class SimulatedClock(ProcessLifetime life, Hardware hardware) : 
 
     public DateTimeOffset UtcNow => Hardware.Origin.AddTicks((Read() / TimeSpan.NanosecondsPerTick) + (hardware.DateErrorMs * TimeSpan.TicksPerMillisecond));
 
-    /// <summary>The true duration of a delay that is measured on these clocks.</summary>
+    /// <summary>Converts a delay measured on this process's drifting clocks into true simulation time, in microseconds.</summary>
     public long TrueUs(TimeSpan delay) => (long)Math.Ceiling(delay.TotalMicroseconds / hardware.ClockRate);
 
     private long Scaled(long nanoseconds) => (long)(nanoseconds * hardware.ClockRate);

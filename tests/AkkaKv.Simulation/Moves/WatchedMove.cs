@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>A move of slots, as CLUSTER GETSLOTMIGRATIONS at its source has shown it last.</summary>
+/// <summary>The state of a slot move, as last reported by CLUSTER GETSLOTMIGRATIONS on the source master.</summary>
 internal sealed class WatchedMove(string id, Host source, IReadOnlyList<SlotRange> slots)
 {
     public const string Connecting = "connecting", Copying = "snapshotting", Following = "replicating", Paused = "failover-paused",
@@ -14,15 +14,15 @@ internal sealed class WatchedMove(string id, Host source, IReadOnlyList<SlotRang
 
     public Host Source => source;
 
-    /// <summary>The master of the target shard; null: the source names none that is known.</summary>
+    /// <summary>The master of the slot move's target shard; null if the source does not name a node that the simulation knows.</summary>
     public Host? Target { get; set; }
 
-    /// <summary>Whether the source lists a replica of the target that is not down. It is only kept up to date without a quorum.</summary>
+    /// <summary>Whether the slot move's source master lists a replica of the target shard that is not down. Kept up to date only in clusters without write quorums.</summary>
     public bool HasTargetReplica { get; set; }
 
     public string State { get; set; } = "";
 
-    /// <summary>The slot move's last reported obstacle, or why it has failed.</summary>
+    /// <summary>The last problem reported for the slot move, or the reason why the move failed.</summary>
     public string Message { get; set; } = "";
 
     public long KeysSent { get; set; }

@@ -121,7 +121,7 @@ public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTe
         AwaitReply("OK", first, "SET", "hello", "anew");
         AwaitRedirection(second, first);
 
-        // The router remembers the lost shard's master of epoch 1.
+        // The new master must get epoch 2, because the router still remembers epoch 1 from the master of the shard that was wiped.
         AwaitLog(Router, $"to the master {first.Plan.DataAddress}, epoch 2");
     }
 
@@ -149,7 +149,7 @@ public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTe
         Assert.Equal("OK", Ask(Router, "SET", "hello", "kept"));
         var master = Master;
 
-        // Pause the sentinel, so that it does not see the node's port closed.
+        // Pause the sentinel, so that it does not notice the master's port being closed during the restart.
         Pause(Sentinel);
         Kill(master);
         master.Wipe();

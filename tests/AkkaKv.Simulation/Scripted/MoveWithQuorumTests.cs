@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Slots move only between masters that serve their quorums.</summary>
+/// <summary>Tests that slots move only if the source and target masters are both confirmed by their quorums and serving clients.</summary>
 public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Fact]
@@ -24,7 +24,7 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
         // Hash slot 16383 has no keys, so the only write that the target receives is the source's own test write.
         Assert.Equal("OK", Ask(second, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "16383", "16383", "NODE", firstId));
 
-        // While the master is still waiting for its quorum, it accepts a slot move and delays it.
+        // Retry until the master refuses the slot move: while it is still waiting for its quorum, it accepts a move and only delays it.
         AwaitReply("does not serve", first, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", secondId);
         Assert.Contains("does not serve", Ask(first, "CLUSTER", "LEAVE", "ON"));
         Assert.DoesNotContain(Call(first, "CLUSTER", "GETSLOTMIGRATIONS").Items, move => Field(move, "state") == "success");

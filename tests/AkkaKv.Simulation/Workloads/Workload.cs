@@ -5,9 +5,7 @@ using AkkaKv.Simulation.Workloads.Search;
 
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>
-/// The clients of a simulation and the checkers of their replies. A broken guarantee is thrown as an <see cref="InvariantViolation"/> from a simulation event.
-/// </summary>
+/// <summary>The simulated clients and the checkers of their replies. When a guarantee is broken, the simulation event that detects it throws an <see cref="InvariantViolation"/>.</summary>
 internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, IClientNetwork network, EventQueue queue, SimulationRandom random, Trace trace)
     : IDisposable
 {
@@ -68,15 +66,13 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
         }
     }
 
-    /// <summary>Whether a key is written once, and then neither deleted nor due to expire.</summary>
+    /// <summary>Whether the key is one that the simulated clients write only once, and that is never deleted and never expires.</summary>
     public bool IsCold(string key) => _coldKeys.Contains(key);
 
-    /// <summary>
-    /// An operator has accepted a loss or restored a backup: until <see cref="EndLoss"/> the keys of a slot may go back to any earlier state, or vanish.
-    /// </summary>
+    /// <summary>Tells the checkers that an operator has accepted data loss or restored a backup. Until <see cref="EndLoss"/>, keys may revert to any earlier state or disappear.</summary>
     public void AllowLoss() => _context.AllowLoss();
 
-    /// <summary>Ends the period of allowed loss: each group of keys must keep the state in which the next request finds it.</summary>
+    /// <summary>Tells the checkers that data loss is no longer allowed. For each group of keys, the state that the next request finds becomes the expected state.</summary>
     public void EndLoss() => _context.EndLoss();
 
     /// <inheritdoc cref="WorkloadContext.MayHaveLostSince"/>
@@ -85,10 +81,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     /// <summary>Clients finish the requests that they have begun, and begin no others.</summary>
     public void Stop() => _context.IsStopped = true;
 
-    /// <summary>
-    /// Stops the clients, waits for their timeouts and for the short TTLs (with twice the skew), and checks all keys through a router. It never gives up, so
-    /// the caller limits its time.
-    /// </summary>
+    /// <summary>Stops the simulated clients, waits until their requests have timed out and keys with short TTLs have expired (allowing twice the clock skew), then checks all keys through a router. The check retries forever, so the caller must set a time limit.</summary>
     public void Verify(Action done)
     {
         Stop();
@@ -129,7 +122,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
                 new MultiKeyClient(_context, _reference, chance).Start(pauseMs);
                 break;
             case WorkloadKind.KeyExpiry or WorkloadKind.FieldExpiry:
-                // Run several session clients at once, so that a slot move is likely to hit a live session key. The last client lets all its keys expire.
+                // Run several clients that keep sessions in expiring keys or fields, so that a slot move is likely to hit a live session. The last client never renews its sessions, so they all expire.
                 for (var index = 0; index < 4; index++)
                 {
                     new SessionClient(_context, chance, isField: kind == WorkloadKind.FieldExpiry) { Renews = index < 3 }.Start(chance.Pick(150, 300, 500));

@@ -4,7 +4,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>Clients that opt in are notified when their node's slots move.</summary>
+/// <summary>Tests that clients that turn on CLIENT MAINT_NOTIFICATIONS are notified when their node's slots move.</summary>
 public sealed class SlotNoticeTests : IDisposable
 {
     private static readonly ShardNode Self = new("10.0.0.1", 7001);

@@ -2,7 +2,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.LifeCycle;
 
-/// <summary>Runs short work at once, and timers when the test moves the time.</summary>
+/// <summary>A test double for background workers. It runs short work items immediately, and fires timers when the test advances the clock.</summary>
 internal sealed class ManualWorkers : IWorkers
 {
     private readonly List<DelayedWorkItem> _timers = [];

@@ -30,7 +30,7 @@ public sealed class RedisConfDifferentialTests
         "maxmemory-policy noeviction\r", "dbfilename dump.rdb",
     ];
 
-    /// <summary>The changes made at the server between two rewrites.</summary>
+    /// <summary>The parameter names and values that the test applies with CONFIG SET between two CONFIG REWRITE calls.</summary>
     private static readonly string[][] Changes =
     [
         ["maxmemory", "104857600"], ["maxmemory", "0"], ["maxmemory", "1000000"], ["maxmemory-clients", "5%"], ["maxmemory-clients", "10mb"],
@@ -58,7 +58,7 @@ public sealed class RedisConfDifferentialTests
         using RedisServer server = RedisServer.StartWith(file, folder, "--logfile", "redis.log");
         using var redis = new RedisConnection(server);
 
-        // Some of the changes leave clients less memory than the answer to CONFIG GET takes.
+        // Exempt this connection from client eviction, because some of the tested settings limit client memory to less than the CONFIG GET reply needs.
         redis.Do("CLIENT", "NO-EVICT", "on");
         ServerSettings defaults = Read(redis);
         foreach ((string name, string value) in ((string, string)[])[("port", "6379"), ("bind", "* -::*"), ("loglevel", "notice"), ("logfile", "")])
@@ -94,7 +94,7 @@ public sealed class RedisConfDifferentialTests
         }
     }
 
-    /// <summary>Redis adds lines in the order of a hash table, which is another one in each process.</summary>
+    /// <summary>Sorts the lines that CONFIG REWRITE added, because Redis writes them in hash table order, which differs from process to process.</summary>
     private static string InOrder(string before, string after)
     {
         string[] lines = after.Split('\n');

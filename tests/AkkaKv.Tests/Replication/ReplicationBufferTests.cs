@@ -150,7 +150,7 @@ public sealed class ReplicationBufferTests
         Assert.True(cursor.IsOverrun);
         Assert.Equal(expected, seen.ToArray());
 
-        // From now on the memory may be reused. A second release has no effect.
+        // Releasing the cursor allows the backlog blocks that it was reading to be reused. Releasing it a second time must have no effect.
         buffer.Release(cursor);
         buffer.Release(cursor);
     }

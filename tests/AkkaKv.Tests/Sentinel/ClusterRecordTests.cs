@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>The cluster record that a data node stores, and which slot maps may succeed the stored one.</summary>
+/// <summary>Tests the cluster id and slot map that a data node stores, and which slot maps may replace the stored one.</summary>
 public sealed class ClusterRecordTests
 {
     private static readonly SlotMap First = SlotMap.Even(["a", "b"]);

@@ -6,7 +6,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>The bytes that redis-sentinel 7.0.15 sent to the same requests.</summary>
+/// <summary>Tests that a sentinel's replies are byte for byte those that redis-sentinel 7.0.15 gave to the same requests.</summary>
 public class SentinelSessionTests
 {
     private readonly OutputBuffer _output = new();

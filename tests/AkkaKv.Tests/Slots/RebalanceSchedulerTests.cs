@@ -52,7 +52,7 @@ public sealed class RebalanceSchedulerTests
         Assert.Equal(2, _movedAt.Count);
     }
 
-    /// <summary>The load follows Zipf's law, as most loads do; a fourth shard is new.</summary>
+    /// <summary>The load per slot follows Zipf's law, as most real loads do, and a fourth shard has just joined the cluster.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

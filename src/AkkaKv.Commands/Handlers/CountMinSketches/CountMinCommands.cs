@@ -74,7 +74,7 @@ internal static class CountMinCommands
             _ = DecimalNumber.TryParse(args[index + 1], out long increment);
             uint estimate = sketch.Add(args[index], increment);
 
-            // A replica reports no overflow: the item was still counted, and an error would count as divergence from the master.
+            // Do not report a counter overflow for a replicated command: the item was still counted, and an error would be taken as divergence from the master.
             if (context.Require(estimate != uint.MaxValue || context.IsReplicated, "CMS: INCRBY overflow"u8))
             {
                 context.Reply.Integer(estimate);
@@ -163,9 +163,7 @@ internal static class CountMinCommands
         return true;
     }
 
-    /// <summary>
-    /// Looks up the source sketches. A lookup that removes an expired key invalidates earlier entries, but it also ends the command, so they are never used.
-    /// </summary>
+    /// <summary>Looks up the source sketches of CMS.MERGE. A lookup that deletes an expired key invalidates the entries found before it, but this is safe because the missing key also fails the command.</summary>
     private static bool TryFindSources(CommandContext context, CountMinView target, int weightsAt, Span<WeightedSketch> sources)
     {
         for (int index = 0; index < sources.Length; index++)

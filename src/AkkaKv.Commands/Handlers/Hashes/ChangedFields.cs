@@ -30,7 +30,7 @@ internal sealed class ChangedFields(CommandContext context)
         return this;
     }
 
-    /// <summary>Starts recording for a command that changes only the hash field at the given argument.</summary>
+    /// <summary>Resets the list of changed hash fields to just the field at the given argument index.</summary>
     public ChangedFields Only(int argument)
     {
         Begin().Add(argument);
@@ -52,7 +52,7 @@ internal sealed class ChangedFields(CommandContext context)
         }
     }
 
-    /// <summary>Signals the removal of the fields and publishes its events, including the key's deletion if the hash is now empty.</summary>
+    /// <summary>Finishes a command that removed hash fields: signals the change, publishes the keyspace events, and deletes the key if the hash is now empty.</summary>
     public void EndRemoval(bool isEmptied)
     {
         End("hdel"u8);

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
-/// <summary>The steps that the JSON commands share. A step that returns false has written the error. Disposing it resets the thread's workspace.</summary>
+/// <summary>Helper methods shared by the JSON commands. A method that returns false has already written the error reply. Disposing the struct resets the thread's JSON buffers.</summary>
 internal readonly ref struct JsonRequest(CommandContext context)
 {
     /// <summary>The result for a path match whose JSON type the command does not apply to.</summary>
@@ -28,7 +28,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
 
     public void Dispose()
     {
-        // Memory ran out between two edits, so the engine must learn that this server now differs from its replicas.
+        // An edit that was never signalled means that the command ran out of memory between two edits of the JSON document. Tell the engine, because this server's data now differ from its replicas'.
         if (Workspace.HasEdited)
         {
             Context.SignalChanged();
@@ -37,7 +37,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
         Workspace.Reset();
     }
 
-    /// <summary>Records that the document was edited. Call it after any edit that may be followed by one that allocates memory.</summary>
+    /// <summary>Records that the JSON document was edited. Call it after any edit that may be followed by another that can run out of memory, so that a partial change is still reported.</summary>
     public void Edited() => Workspace.HasEdited = true;
 
     /// <summary>Writes an error reply and returns false.</summary>
@@ -50,10 +50,10 @@ internal readonly ref struct JsonRequest(CommandContext context)
     /// <summary>Returns the JSON path at an argument index, or the root path "." if the request has no such argument.</summary>
     public ReadOnlySpan<byte> PathAt(int index) => index < Context.Args.Count ? Context.Args[index] : "."u8;
 
-    /// <summary>Looks up the key at an argument for reading. It may be missing.</summary>
+    /// <summary>Looks up the key at the given argument index for reading. A missing key is allowed; a key that is not a JSON document is an error.</summary>
     public bool TryRead(int index, out Entry entry) => IsDocumentOrMissing(entry = Context.LookupRead(Context.Args[index]));
 
-    /// <summary>Looks up the key at an argument for writing. It may be missing.</summary>
+    /// <summary>Looks up the key at the given argument index for writing. A missing key is allowed; a key that is not a JSON document is an error.</summary>
     public bool TryWrite(int index, out Entry entry) => IsDocumentOrMissing(entry = Context.LookupWrite(Context.Args[index]));
 
     public bool TryParsePath(ReadOnlySpan<byte> text) => Path.TryParse(text) || Fail(Path.DescribeError(text));
@@ -81,14 +81,14 @@ internal readonly ref struct JsonRequest(CommandContext context)
     /// <summary>Evaluates the path that was parsed last.</summary>
     public bool TrySelect(bool withLocations) => Workspace.Evaluator.TrySelect(Path, withLocations) || FailOnBudget();
 
-    /// <summary>Parses a path and evaluates it in the document of an entry.</summary>
+    /// <summary>Parses a JSON path and evaluates it against the document stored in a key's entry.</summary>
     public bool TrySelect(Entry entry, ReadOnlySpan<byte> path, bool withLocations = false)
     {
         UseDocument(entry);
         return TryParsePath(path) && TrySelect(withLocations);
     }
 
-    /// <summary>Counts work done on a JSON path's matches against the limit on that path's work.</summary>
+    /// <summary>Charges work done on a JSON path's matches to the path's work budget. If the budget is exceeded, writes the error and returns false.</summary>
     public bool TrySpend(long steps) => Workspace.Evaluator.TrySpend(steps) || FailOnBudget();
 
     /// <summary>Opens the JSON document at the first argument, which must exist, to edit the matches of a path.</summary>
@@ -104,7 +104,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
         return true;
     }
 
-    /// <summary>Counts the path matches of the given JSON type. With a legacy path it is an error if there is none.</summary>
+    /// <summary>Counts the JSON path's matches that have the given type. If the path uses the legacy syntax (no leading <c>$</c>), having no such match is an error.</summary>
     public bool TryCount(JsonKind kind, string error, out int count)
     {
         count = 0;
@@ -121,7 +121,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
 
     public bool HasRoomFor(JsonEditor editor, long textSize) => (editor.HasRoomFor(textSize) || Fail(JsonErrors.TooLarge)) && HasMemoryFor(textSize);
 
-    /// <summary>A value that is copied to many matches can take far more memory than its request did.</summary>
+    /// <summary>Check the memory limit if the JSON path has several matches: a value copied to each of them can take far more memory than the request did.</summary>
     public bool HasMemoryFor(long textSize) => Matches.Count <= 1 || textSize <= 0 || LargeAllocationCheck.Allows(Context, textSize);
 
     /// <summary>Marks the JSON document at the given key argument as changed, and publishes its keyspace event.</summary>
@@ -136,7 +136,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
     /// <summary>Returns a buffer with one result per path match, all initially <see cref="NoResult"/>.</summary>
     public Span<long> NewResults() => Workspace.Numbers(Matches.Count, NoResult);
 
-    /// <summary>Replies with all results, or with only the last result for a legacy path.</summary>
+    /// <summary>Replies with one result per JSON path match, or with only the last result if the path uses the legacy syntax.</summary>
     public void ReplyWith(ReadOnlySpan<long> results)
     {
         if (Path.IsLegacy)

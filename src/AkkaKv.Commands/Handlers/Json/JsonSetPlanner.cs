@@ -4,16 +4,16 @@ using AkkaKv.Keyspace.Values.Json.Paths;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
-/// <summary>What JSON.SET, JSON.MSET and JSON.MERGE will do at a path below the root.</summary>
+/// <summary>The action that JSON.SET, JSON.MSET or JSON.MERGE takes for a path other than the document's root.</summary>
 internal enum JsonSetAction
 {
     /// <summary>Nothing is set, because a condition fails or there is no object for the new member.</summary>
     None,
 
-    /// <summary>The values that the path matches are changed.</summary>
+    /// <summary>The existing values that the JSON path matches are modified.</summary>
     Change,
 
-    /// <summary>Adds the path's last name as a member of the one matching object.</summary>
+    /// <summary>A new member, named by the last component of the JSON path, is added to the parent object.</summary>
     Add,
 }
 
@@ -28,7 +28,7 @@ internal enum SetCondition
 /// <summary>Determines where a value will be stored in a JSON document, before anything is changed.</summary>
 internal static class JsonSetPlanner
 {
-    /// <summary>Evaluates the parsed path and checks the nesting limit at every location. Only a definite path can add a member.</summary>
+    /// <summary>Decides what setting a value at the JSON path will do, and checks the nesting limit wherever the value would be stored. Only a definite path (one that can match at most one location) can add an object member.</summary>
     public static bool TryMake(in JsonRequest request, Entry entry, JsonValue value, SetCondition condition, out JsonSetAction action)
     {
         action = JsonSetAction.None;
@@ -73,7 +73,7 @@ internal static class JsonSetPlanner
         return action == JsonSetAction.None ? 0 : name + (request.Matches.Count * value.TextSize);
     }
 
-    /// <summary>Performs <see cref="JsonSetAction.Add"/>, if the document has room.</summary>
+    /// <summary>Adds the value as a new member of a JSON object (<see cref="JsonSetAction.Add"/>), unless the document would exceed a size or memory limit.</summary>
     public static bool TryAdd(in JsonRequest request, JsonEditor editor, JsonValue value)
     {
         if (!request.HasRoomFor(editor, GrowthOf(request, JsonSetAction.Add, value)))

@@ -83,8 +83,7 @@ internal static class ConfigCommands
 
     public static void Rewrite(CommandContext context)
     {
-        // A restore or copy turns import-mode on for the shard, and later turns it off without CONFIG REWRITE. If import-mode were saved to the file, it would
-        // stop expiry and eviction after the next start.
+        // Do not save an import-mode that was set for the whole shard. A restore or copy turns it on, and later turns it off without CONFIG REWRITE, so a saved value would disable expiry and eviction after the next restart.
         bool imports = context.Settings.ImportMode;
         context.Settings.ImportMode &= !context.Engine.ShardSettings.Sets(Setting.ImportMode);
         string? error = context.Engine.Server.RewriteConfiguration();
@@ -112,7 +111,7 @@ internal static class ConfigCommands
             {
                 string value = (parameter == NewerParametersWithoutEffect.ClusterDatabases ? Setting.Databases : parameter).Show(context.Settings);
 
-                // For a name that is not a pattern, Redis echoes the client's spelling.
+                // As in Redis, CONFIG GET with an exact parameter name, not a pattern, returns the name as the client spelled it.
                 shown.Add((isPattern ? name : Encoding.Latin1.GetString(context.Args[i]),
                     parameter.Is(SettingTraits.Secret) && value.Length > 0 ? ConfigParameter.Mask : value));
                 return;

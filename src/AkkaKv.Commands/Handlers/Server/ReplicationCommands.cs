@@ -104,10 +104,7 @@ internal static class ReplicationCommands
             : CheckOutsideMaster(context, cluster, host, port);
     }
 
-    /// <summary>
-    /// The sentinels would replace a master that follows an outside server, and the copied data would be lost. The sentinels themselves may name a node that
-    /// this node does not know yet.
-    /// </summary>
+    /// <summary>Refuses REPLICAOF from a shard's master to a server outside the cluster: the sentinels would replace that master, and the data that it copied would be lost. A sentinel's REPLICAOF is allowed, because it may name a cluster node that this node does not know yet.</summary>
     private static string? CheckOutsideMaster(CommandContext context, ClusterState cluster, string host, int port) =>
         context.Engine.Replication.IsReplica || context.Session.IsSentinel || cluster.View.Find(cluster.ShardName)?.Master.Id != cluster.Self.Id
         || !cluster.View.HasOrAwaitsSlots(cluster.ShardName) || cluster.View.Shards.Any(shard => shard.Has(host, port))
@@ -194,7 +191,7 @@ internal static class ReplicationCommands
         ClientSession session = context.Session;
         long deadlineMs = timeoutMs == 0 || timeoutMs > long.MaxValue - context.NowMs ? long.MaxValue : context.NowMs + timeoutMs;
 
-        // Also wait for later writes of other clients, since one fsync covers them all.
+        // WAITAOF waits for the current end of the append-only file, which includes other clients' later writes, since one fsync covers them all.
         var wait = new BlockedForFsync(local > 0, (int)Math.Min(replicas, int.MaxValue), aof.EndOffset, session.WriteOffset) { DeadlineMs = deadlineMs };
         (int localNow, int replicasNow) = context.Engine.Waiting.CountFsyncs(wait);
         if ((localNow >= local && replicasNow >= replicas) || !context.MayWait)

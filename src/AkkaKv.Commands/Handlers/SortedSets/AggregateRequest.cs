@@ -113,7 +113,7 @@ internal sealed class AggregateRequest
     /// <summary>A member's weighted score from one input. It is NaN for an infinite score with weight 0.</summary>
     public double Weigh(double weight, double score) => Aggregate == ScoreAggregation.Count ? weight : weight * score;
 
-    /// <summary>Combines a score with another one; infinities that cancel each other are 0.</summary>
+    /// <summary>Combines two scores of a sorted set member as the AGGREGATE option says. The sum of positive and negative infinity is 0.</summary>
     public double Combine(double score, double other)
     {
         switch (Aggregate)

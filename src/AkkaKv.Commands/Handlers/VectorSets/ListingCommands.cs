@@ -48,7 +48,7 @@ internal static class ListingCommands
             return;
         }
 
-        // As in Redis, a count of 0 does not look at the key.
+        // As in Redis, VRANDMEMBER with a count of 0 does not look up the key.
         Entry entry = default;
         if (count != 0 && !context.TryRead(context.Args[1], DataType.VectorSet, out entry))
         {
@@ -108,7 +108,7 @@ internal static class ListingCommands
         }
     }
 
-    /// <summary>Floyd's sampling: one draw for each element, and every selection is equally likely.</summary>
+    /// <summary>Replies with distinct random elements of a vector set, using Floyd's sampling algorithm: it draws one random number per returned element, and every subset is equally likely.</summary>
     private static void ReplyDistinct(CommandContext context, VectorSetView set, int count)
     {
         HashSet<int> drawn = count <= KeptRanks ? VectorWorkspace.OfThread.Drawn : new(count);

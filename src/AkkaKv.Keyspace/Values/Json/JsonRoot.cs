@@ -9,12 +9,10 @@ namespace AkkaKv.Keyspace.Values.Json;
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 internal unsafe struct JsonRoot
 {
-    /// <summary>
-    /// The document's root JSON value. This field comes first, so that a document is read from the start of the key's value in either layout.
-    /// </summary>
+    /// <summary>The JSON document's root value. It is the first field so that the root is at the start of the key's value both in large documents, which have this header, and in small ones, which do not.</summary>
     public fixed byte Cell[JsonBinaryFormat.CellSize];
 
-    /// <summary>Bytes of all memory blocks (boxes and tables) of the JSON document.</summary>
+    /// <summary>The total size in bytes of all memory blocks allocated for the JSON document's contents.</summary>
     public long Bytes;
 
     /// <summary>The <see cref="JsonValue.TextSize"/> of the document.</summary>

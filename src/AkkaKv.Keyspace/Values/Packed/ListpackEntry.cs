@@ -27,7 +27,7 @@ internal static class ListpackEntry
     /// <summary>Bytes of the longest entry that holds an integer.</summary>
     public const int MaxIntegerSize = 10;
 
-    /// <summary>The most bytes that an entry adds to its element's length.</summary>
+    /// <summary>The maximum overhead of a listpack entry in bytes, on top of the length of the element that it stores.</summary>
     public const int MaxOverhead = 10;
 
     private const byte SixBitText = 0x80;
@@ -45,7 +45,7 @@ internal static class ListpackEntry
     // The size of a listpack entry by its first byte; 0 if the length is in further bytes or the byte starts no entry.
     private static readonly byte[] WholeSizes = BuildWholeSizes();
 
-    /// <summary>Bytes of a whole entry that holds these bytes, as an integer if they are one.</summary>
+    /// <summary>The size in bytes of the listpack entry for a string, using the integer encoding if the string is an integer.</summary>
     public static int Size(ReadOnlySpan<byte> element) => Size(Element.Canonical(element));
 
     /// <summary>Bytes of a whole entry that holds an integer.</summary>
@@ -77,7 +77,7 @@ internal static class ListpackEntry
         return size != 0 ? size : LongSizeAt(in entry);
     }
 
-    /// <summary>Size of the entry that ends just before this byte.</summary>
+    /// <summary>The size in bytes of the listpack entry that ends just before the given byte.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int SizeBefore(ref readonly byte end)
     {
@@ -138,7 +138,7 @@ internal static class ListpackEntry
         return Read(in entry).Equals(element);
     }
 
-    /// <summary>Writes a whole entry and returns its size. An element of text is written as text.</summary>
+    /// <summary>Writes a complete listpack entry and returns its size. A string element is not converted to an integer, even if it looks like one.</summary>
     public static int Write(Span<byte> target, Element element)
     {
         var size = element.IsInteger ? WriteInteger(target, element.Integer) : WriteText(target, element.Text);
@@ -199,7 +199,7 @@ internal static class ListpackEntry
         _ => 9,
     };
 
-    // The size of a listpack entry's trailing length field. As in Redis, the largest number of each size takes one byte more than needed.
+    // The size in bytes of a listpack entry's trailing length field. To match Redis, the lengths 16,383, 2,097,151 and 268,435,455 take one byte more than they need.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int BackLengthSize(long bodySize) => bodySize switch
     {
@@ -210,7 +210,7 @@ internal static class ListpackEntry
         _ => MaxBackLength,
     };
 
-    /// <summary>Size of an entry's body. Its encoding header must be complete.</summary>
+    /// <summary>The size in bytes of a listpack entry without its trailing back-length field. The span must contain the entry's whole encoding header.</summary>
     private static long BodySize(ReadOnlySpan<byte> entry) => entry[0] switch
     {
         < SixBitText => 1,

@@ -73,11 +73,11 @@ public readonly ref struct LexMemberRange(LexRangeLimit min, LexRangeLimit max)
 
     internal LexRangeLimit Max => _max;
 
-    /// <summary>Whether a member is before the range.</summary>
+    /// <summary>Whether a sorted set member sorts before the start of the lexicographic range.</summary>
     public bool IsBefore(ReadOnlySpan<byte> member) =>
         !_min.IsLowest && (_min.IsHighest || member.SequenceCompareTo(_min.Member) < (_min.IsExcluded ? 1 : 0));
 
-    /// <summary>Whether a member is after the range.</summary>
+    /// <summary>Whether a sorted set member sorts after the end of the lexicographic range.</summary>
     public bool IsBehind(ReadOnlySpan<byte> member) =>
         !_max.IsHighest && (_max.IsLowest || member.SequenceCompareTo(_max.Member) > (_max.IsExcluded ? -1 : 0));
 }

@@ -14,8 +14,7 @@ public readonly unsafe ref struct SortedSetBuilder
     private readonly Database _database;
     private readonly DatabaseContents _contents;
 
-    // The sorted set being built has no key in the database's hash table, so this bucket stands in for that table: the editor stores the value's new address in
-    // it when the value moves. It is cleared once the value is stored under a key, and all copies of this struct see that.
+    // A stand-in hash bucket for the sorted set being built, which has no key in the database yet. The editor updates the set's address in this bucket when the set moves in memory. The bucket is cleared once the set is stored under a key, which all copies of this struct can see.
     private readonly Bucket* _bucket;
     private readonly byte _bucketClass;
 
@@ -59,7 +58,7 @@ public readonly unsafe ref struct SortedSetBuilder
             return;
         }
 
-        // Copying the bytes of a large sorted set's header transfers ownership of the memory blocks that the header points to.
+        // Move the large sorted set to the key by copying only its header. The key's value then owns the memory blocks that the header points to.
         var block = Slot.Entry;
         _database.Create(key, DataType.ZSet, block.Layout, block.Value);
         block.FreeBlocks(_contents.Heap);

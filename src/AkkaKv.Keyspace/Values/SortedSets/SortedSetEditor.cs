@@ -58,7 +58,7 @@ public readonly unsafe ref struct SortedSetEditor
         }
     }
 
-    /// <summary>Gives a member that <see cref="Find"/> found another score.</summary>
+    /// <summary>Changes the score of a sorted set member that was located with <see cref="Find"/>.</summary>
     /// <param name="element">The member's position, as returned by <see cref="Find"/>.</param>
     /// <param name="member">The member to update, which must not point into this sorted set.</param>
     /// <param name="score">The member's new score; not NaN.</param>
@@ -76,7 +76,7 @@ public readonly unsafe ref struct SortedSetEditor
         PackedSortedSet.Add(_location, member, score);
     }
 
-    /// <summary>Adds a member, or gives it another score.</summary>
+    /// <summary>Adds a member to the sorted set, or updates its score if it is already there.</summary>
     public void Set(ReadOnlySpan<byte> member, double score)
     {
         var element = Find(member);

@@ -1,15 +1,12 @@
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>A boundary between two elements of a tree. The elements before it form a prefix of the tree's order.</summary>
+/// <summary>A position between two elements of a sorted set's tree, which splits the sorted elements into those before it and those after it.</summary>
 internal unsafe interface ITreeBound
 {
-    /// <summary>
-    /// Gets the score at which the bound lies, if it has one. Lower scores are then before the bound and higher scores after it, so only elements with exactly
-    /// that score need <see cref="Follows"/>.
-    /// </summary>
+    /// <summary>Gets the score at which this boundary in a sorted set lies, if it has one. Elements with lower scores are before the boundary and those with higher scores after it, so <see cref="Follows"/> is needed only for elements with exactly that score.</summary>
     bool TryGetScore(out double boundScore);
 
-    /// <summary>Whether an element is before the bound.</summary>
+    /// <summary>Whether an element of the sorted set's tree sorts before this boundary.</summary>
     bool Follows(TreeSlot* slot);
 }
 
@@ -30,7 +27,7 @@ internal readonly unsafe ref struct ElementBound(double score, ReadOnlySpan<byte
         slot->Score < _score || (slot->Score == _score && slot->Member.SequenceCompareTo(_member) < _limit);
 }
 
-/// <summary>A boundary just before or after all elements with a given score.</summary>
+/// <summary>A position in a sorted set's tree, just before or just after all elements with a given score.</summary>
 internal readonly unsafe struct ScoreBound(double score, bool behind) : ITreeBound
 {
     public bool TryGetScore(out double boundScore)
@@ -57,7 +54,7 @@ internal readonly unsafe ref struct MemberBound(ReadOnlySpan<byte> member, bool 
     public bool Follows(TreeSlot* slot) => slot->Member.SequenceCompareTo(_member) < _limit;
 }
 
-/// <summary>A boundary after all elements.</summary>
+/// <summary>A position after the last element of a sorted set's tree.</summary>
 internal readonly unsafe struct AfterLastElementBound : ITreeBound
 {
     public bool TryGetScore(out double boundScore)

@@ -19,16 +19,16 @@ public readonly ref struct TDigestView
     /// <summary>The t-digest's compression parameter. A higher value gives smaller centroids.</summary>
     public int Compression => Head.Compression;
 
-    /// <summary>The number of centroids that Redis reserves memory for. Here only those in use take memory.</summary>
+    /// <summary>The t-digest's capacity: the number of centroids that Redis would reserve memory for. AkkaKv allocates memory only for the centroids in use.</summary>
     public int Capacity => Head.Capacity;
 
     /// <summary>The number of values that were added to the t-digest.</summary>
     public long Observations => Head.Weight;
 
-    /// <summary>Number of times that centroids were combined.</summary>
+    /// <summary>The number of times that the t-digest has been compressed by merging its centroids.</summary>
     public long Compressions => Head.Compressions;
 
-    /// <summary>The count and weight of the centroids that the t-digest's last compression left, or that were loaded.</summary>
+    /// <summary>The count and total weight of the t-digest's merged centroids: those that resulted from its last compression or were loaded with it.</summary>
     public (int Count, long Weight) Merged => (Centroids.Length - Head.UnmergedCount, Head.Weight - Head.UnmergedWeight);
 
     /// <summary>The count and weight of the centroids added since the t-digest's last compression.</summary>

@@ -18,7 +18,7 @@ internal unsafe interface IIncrementalSaveOperations : IMultiBlockValueOperation
     /// <summary>Whether the value is too large to copy or visit in one piece, so that snapshots visit it incrementally.</summary>
     bool IsWorthWalking(EntryBlock entry);
 
-    /// <summary>The address of the number under which <see cref="LargeValueSnapshotRegistry"/> lists the snapshots iterating over the value.</summary>
+    /// <summary>Returns a pointer to the large value's id in the <see cref="LargeValueSnapshotRegistry"/>, which lists under that id the snapshots that are iterating over the value.</summary>
     uint* SnapshotLinkOf(EntryBlock entry);
 
     /// <summary>Sets one snapshot's visited bit in all elements and nodes of a large value.</summary>
@@ -27,7 +27,7 @@ internal unsafe interface IIncrementalSaveOperations : IMultiBlockValueOperation
     /// <summary>Begins a snapshot's incremental iteration over a large value.</summary>
     LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap);
 
-    /// <summary>The <see cref="RdbValueType"/> that <see cref="SavePart"/> writes for the large value that begins with this part.</summary>
+    /// <summary>Returns the <see cref="RdbValueType"/> under which <see cref="SavePart"/> saves a large value, given the value's first chunk in the snapshot.</summary>
     byte RdbTypeOfParts(in SnapshotPart start);
 
     /// <summary>Writes one part of a large value in RDB format. It is called for every part, in order.</summary>
@@ -39,7 +39,7 @@ internal unsafe interface IIncrementalSaveOperations : IMultiBlockValueOperation
     IIncrementalCommandRewriter? BeginRewrite(in SnapshotPart start, ICommandOutput output);
 }
 
-/// <summary>Writes one large value as commands, none of which takes long on the server that executes it.</summary>
+/// <summary>Writes one large value as a series of commands that recreate it, each small enough to execute quickly.</summary>
 internal interface IIncrementalCommandRewriter
 {
     /// <summary>Writes the next piece of a large value as commands. It is called for each snapshot part between the value's start and end markers.</summary>

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>The projection matrix of REDUCE: the first rows of a Hadamard matrix, scaled as in Redis. Its size determines it, so no set stores it.</summary>
+/// <summary>The projection matrix for VADD's REDUCE option: the first rows of a Hadamard matrix, scaled as in Redis. The matrix depends only on its dimensions, so vector sets do not store it.</summary>
 public static class VectorProjection
 {
     /// <summary>Projects a vector to the length of <paramref name="output"/>, which must not overlap it.</summary>
@@ -23,7 +23,7 @@ public static class VectorProjection
         }
     }
 
-    /// <summary>Writes the matrix row by row, as files have it.</summary>
+    /// <summary>Writes the projection matrix row by row, the layout used in RDB files.</summary>
     internal static void WriteMatrix(int columns, Span<float> matrix)
     {
         var scale = ScaleFor(columns);

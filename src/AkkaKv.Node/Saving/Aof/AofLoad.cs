@@ -79,7 +79,7 @@ internal sealed class AofLoad(
     /// <summary>Whether the node is running and its writer owns the append-only files, so that loading may only read them.</summary>
     public bool IsLive { get; init; }
 
-    /// <summary>Whether the machine has run without a break since the file was written, so that no loss of power explains zeros at its end.</summary>
+    /// <summary>Whether the machine has not rebooted since the append-only file was written. If so, zeros at the end of the file cannot be due to a power loss.</summary>
     public bool IsSameBoot { get; init; }
 
     /// <summary>After loading, the incremental append-only file to append to. <see cref="TakeIncrement"/> transfers its ownership.</summary>
@@ -107,10 +107,10 @@ internal sealed class AofLoad(
                 var files = directory.Manifest.Loaded.ToList();
                 Interlocked.Exchange(ref _totalBytes, files.Sum(LengthOf));
 
-                // The last incremental file with commands may be followed by an empty incremental file, left by a failed switch.
+                // Find the last non-empty append-only file: a failed switch to a new incremental file can leave an empty one after it.
                 var last = files.FindLast(file => LengthOf(file) > 0);
 
-                // Redis and older releases write checksum lines neither in the manifest nor in increments.
+                // Append-only files from Redis or from older AkkaKv releases have no checksum lines, either in the manifest or in the incremental files.
                 var hasChecksums = AofChecksum.Begins(machine.Disk.ReadAllBytes(directory.ManifestPath));
                 foreach (var file in files)
                 {

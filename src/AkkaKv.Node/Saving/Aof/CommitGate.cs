@@ -16,12 +16,10 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
 
     private readonly Queue<HeldReply> _held = new();
 
-    /// <summary>
-    /// Replies that need no majority wait in a queue of their own: the handshake of the replica that would complete the majority may be among them.
-    /// </summary>
+    /// <summary>Replies that need no majority have their own queue, so that they do not wait behind those that do. One of them may be the handshake reply to the very replica that is needed for a majority.</summary>
     private readonly Queue<HeldReply> _heldForFile = new();
 
-    /// <summary>The stream to the append-only file; null while there is none, or while replies do not depend on it.</summary>
+    /// <summary>The stream of commands that is written to the append-only file; null if there is no such stream or replies do not wait for the file.</summary>
     public AofStream? Stream { get; private set; }
 
     /// <summary>The periods in which CHECKPOINT MARK holds back replies for a backup. Call <see cref="ReleaseReady"/> after one of them ends.</summary>
@@ -30,13 +28,10 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     /// <summary>The quorum of the shard.</summary>
     public IReplyQuorum? Quorum => quorum;
 
-    /// <summary>
-    /// Whether client writes are refused during the current keyspace message because the append-only file cannot be written. Changes that are still appended,
-    /// such as expired keys, are not acknowledged to any client, so replies do not wait for them.
-    /// </summary>
+    /// <summary>Whether client writes are being refused because the append-only file cannot be written; valid while the keyspace handles its current message. Replies then do not wait for changes that are still appended, such as deletions of expired keys, because no client is told about those.</summary>
     public bool AreWritesRefused { get; set; }
 
-    /// <summary>The offset in the append-only file's stream after which a client's next writes would go; for <see cref="HasWrittenSince"/>.</summary>
+    /// <summary>The current end offset of the append-only file's command stream. Pass it to <see cref="HasWrittenSince"/> later to learn whether a client has written in between.</summary>
     public long WriteOffset => AreWritesRefused ? long.MaxValue : Stream?.EndOffset ?? 0;
 
     /// <summary>Whether no reply is held.</summary>
@@ -44,9 +39,7 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
 
     private long Now => clock.MonotonicMs;
 
-    /// <summary>
-    /// Makes replies wait for the given append-only file stream from now on. Replies that waited for the previous stream stop waiting for it.
-    /// </summary>
+    /// <summary>Switches the append-only file stream that new replies wait for. Replies that were waiting for the previous stream no longer wait for any file.</summary>
     public void Use(AofStream? stream)
     {
         StopWaitingForFile(_held);
@@ -64,7 +57,7 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     /// <param name="isAboutData">Whether the output may expose data.</param>
     public bool Holds(IHeldConnection connection, bool isAfterWrite, bool isAboutData)
     {
-        // With a quorum, the master's own file already counts towards the majority, so there is no separate wait for it.
+        // With a quorum, a reply need not wait separately for the master's append-only file, because that file is already part of the wait for a majority.
         var waitsForFile = Quorum is not { ServesByLease: true } && WaitsForFile(isAfterWrite);
         var waitsForOthers = isAboutData && Quorum is { HoldsReplies: true };
         var checkpoint = isAboutData ? Checkpoints.Newest : 0;
@@ -82,16 +75,10 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         return true;
     }
 
-    /// <summary>
-    /// Holds output that a replaced master produced before a majority had the writes behind it. Those writes can no longer be confirmed, so the output fails as
-    /// soon as it reaches the head of the queue.
-    /// </summary>
+    /// <summary>Queues replies that this node produced as master, but whose writes had not reached a majority when it was replaced. Those writes can no longer be confirmed, so the replies fail as soon as they reach the head of the queue.</summary>
     public void HoldInDoubt(IHeldConnection connection) => _held.Enqueue(new HeldReply(connection, 0, 0, long.MaxValue, IsInDoubt: true));
 
-    /// <summary>
-    /// Releases the replies that are ready, and returns whether any is still held. It ends all checkpoint holds first, because a failover does not wait for
-    /// them.
-    /// </summary>
+    /// <summary>Sends the waiting replies that are ready, and returns whether any are still waiting. It first ends all CHECKPOINT MARK pauses, which delay replies for a backup, because a failover does not wait for those.</summary>
     public bool OwesAnswers()
     {
         Checkpoints.EndAll();
@@ -132,7 +119,7 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         // First release the replies whose writes a majority already has.
         ReleaseReady();
 
-        // A connection that is released may hold its later replies at once. Those replies must fail too: a replica would send them unchanged.
+        // Releasing a connection's replies may immediately queue its next replies for the quorum. The loop must fail those too, because once this node is a replica it would send them as successes.
         while (_held.TryDequeue(out var held))
         {
             held.Connection.FailHeldUnknown(endsAnyway: true);
@@ -170,7 +157,7 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
                     return;
                 }
 
-                // The writes that the held replies acknowledge were executed, but are not in the append-only file.
+                // Writing the append-only file has failed, so the waiting replies become errors: their commands were executed, but are not in the file.
                 held.Connection.FailHeld($"MISCONF The command was executed, but the AOF file does not have it yet: {error}");
             }
             else if (held.Elsewhere > elsewhere)
@@ -201,17 +188,17 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
             return false;
         }
 
-        // The writer reports progress only after Await, so check once more for progress made before that.
+        // The append-only file's writer reports progress only after Await has been called, so check again in case it advanced just before the call.
         stream.Writer.Await();
         return stream.HoldsReplies(isAfterWrite);
     }
 
     /// <summary>A client's reply that waits until its writes are durable.</summary>
     /// <param name="Connection">The client's connection.</param>
-    /// <param name="InFile">The stream offset that the append-only file must reach; 0: none.</param>
+    /// <param name="InFile">The offset in the append-only file's command stream that must be in the file before the reply is sent; 0 if the reply does not wait for the file.</param>
     /// <param name="Elsewhere">The replication offset that a majority must reach; 0: none.</param>
     /// <param name="Until">The deadline after which the reply fails with an unknown outcome.</param>
-    /// <param name="Checkpoint">The newest checkpoint hold that must end before the reply is sent; 0 for none.</param>
-    /// <param name="IsInDoubt">Whether the reply must fail because its master was replaced; see <see cref="HoldInDoubt"/>.</param>
+    /// <param name="Checkpoint">The number of the latest CHECKPOINT MARK pause, during which replies are delayed for a backup, that must end before the reply is sent; 0 for none.</param>
+    /// <param name="IsInDoubt">Whether the reply must become an error because this node was replaced as master before a majority had its writes; see <see cref="HoldInDoubt"/>.</param>
     private readonly record struct HeldReply(IHeldConnection Connection, long InFile, long Elsewhere, long Until, long Checkpoint = 0, bool IsInDoubt = false);
 }

@@ -12,7 +12,7 @@ namespace AkkaKv.Search.Aggregation.Reducers;
 /// </summary>
 internal class DistinctReducer(int column, AggregationBudget budget) : Reducer(column)
 {
-    // The pairs of a group and a value are in one table for all groups, since most groups are small.
+    // The distinct (group, value) pairs. All aggregation groups share this one table, since most groups are small.
     private readonly DistinctKeyTable _pairs = new(budget);
     private readonly ChunkList<double> _occurrences = new(budget);
     private readonly ChunkList<int> _distinct = new(budget);
@@ -100,9 +100,7 @@ internal class DistinctReducer(int column, AggregationBudget budget) : Reducer(c
         return Value.Compare(first, second);
     }
 
-    /// <summary>
-    /// A group-value pair with a cached sort prefix (the number, or the text's first bytes), so that most comparisons need not fetch the value.
-    /// </summary>
+    /// <summary>The sort key of one distinct value in an aggregation group. It caches the number, or the first bytes of a string, so that most comparisons need not fetch the value.</summary>
     private readonly record struct GroupValueSortKey(int Pair, int Group, ValueKind Kind, double Lead)
     {
         public static GroupValueSortKey Of(int pair, in ReducerState state)

@@ -8,7 +8,7 @@ internal sealed class LoginScenarios(ArgumentPool pool, SessionOptions options)
     /// <summary>Passwords that sessions set for the default user.</summary>
     public static readonly string[] DefaultPasswords = ["first", "second"];
 
-    /// <summary>The keys to which a client writes just before it closes.</summary>
+    /// <summary>The keys that test clients write to just before closing their connections.</summary>
     public static readonly string[] LastWords = [.. SessionGenerator.Tags.Select(tag => $"{tag}sent")];
 
     private const string Alice = "ACL SETUSER alice reset on >one ~* &* +@all";

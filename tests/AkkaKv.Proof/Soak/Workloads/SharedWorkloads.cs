@@ -64,7 +64,7 @@ internal sealed class TransferWorkload(string counter) : IWorkload
     }
 }
 
-/// <summary>Puts unique elements into a queue and takes them out again, its own and those of others.</summary>
+/// <summary>A workload that pushes unique elements to a shared queue and pops elements from it, including those that other clients pushed.</summary>
 /// <param name="queue">The key of the list that serves as the queue.</param>
 /// <param name="name">A name that is part of every element, so that no other client adds the same element.</param>
 internal sealed class QueueWorkload(string queue, string name) : IWorkload

@@ -10,7 +10,7 @@ namespace AkkaKv.Simulation.Backups.Worlds;
 /// <summary>A simulation run in which <c>backup follow</c> runs as a service.</summary>
 internal sealed class BackupFollowRun(ClusterSimulation source, BackupPlan plan, DataLossBudget budget) : ArchiveRun(source, plan, budget)
 {
-    /// <summary>The Unix times at which a data node exited or a slot move made a step.</summary>
+    /// <summary>The Unix times near which a data node exited or a slot move entered a new stage. The test restores the backup to these times.</summary>
     private readonly List<long> _eventTimesMs = [];
     private JobProgress _progress = new();
     private ToolProcess? _follower;
@@ -37,9 +37,7 @@ internal sealed class BackupFollowRun(ClusterSimulation source, BackupPlan plan,
         NoteProgress();
     }
 
-    /// <summary>
-    /// Without retention the follower keeps running during the restores. With retention it is stopped, because their restore points would expire.
-    /// </summary>
+    /// <summary>Without a retention period, <c>backup follow</c> keeps running while the test restores from the archive. With one it is stopped first, because it would expire the restore points that the test needs.</summary>
     protected override void StoreFinalData()
     {
         Recover();

@@ -7,7 +7,7 @@ using AkkaKv.Simulation.Moves;
 
 namespace AkkaKv.Simulation.Backups.Worlds;
 
-/// <summary>The cluster that a tool restores or copies into, with faults of its own. It has no other clients.</summary>
+/// <summary>The simulated cluster that the backup tool restores or copies into. It has its own injected faults and no other clients.</summary>
 internal sealed class TargetCluster
 {
     private static readonly string[] UsualFaults = ["kill", "failover", "move-slots", "keep-moving-slots"];
@@ -64,7 +64,7 @@ internal sealed class TargetCluster
         ClusterData.TrySend(node, ["CLUSTER", "MYID"], ["CLUSTER", "SLOTS"]) is not [var id, var ranges]
             || ranges.Items.Any(range => range.Items.Skip(2).Any(server => server[2].Text == id.Text));
 
-    /// <summary>A restore is over so quickly that faults at random times would miss it.</summary>
+    /// <summary>Trigger faults when the backup tool sends data, because a restore finishes so quickly that faults at random times would miss it.</summary>
     private void OnSent(SimulatedTcpEndpoint end, ReadOnlySpan<byte> bytes)
     {
         if (_aimedStrikesLeft == 0 || !ToolHost.HasAddress(end.Host) || !World.Random.Chance(bytes.Length > 500 ? 0.2 : 0.02))

@@ -3,10 +3,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>Sends each message by XADD IDMP until it is acknowledged, and some again later. The stream must have it once, with the id of every reply.</summary>
+/// <summary>A simulated client that retries each message with XADD IDMP until it is acknowledged, and later resends some anyway. The stream must contain each message exactly once, under the entry id that every reply gave.</summary>
 internal sealed class IdempotentProducer(WorkloadContext context, SimulationRandom random) : ICheckedKeys
 {
-    /// <summary>The messages sent per producer name: below the default of <c>stream-idmp-maxsize</c>, so that no id is displaced.</summary>
+    /// <summary>The number of messages sent under one producer name. It is below the default <c>stream-idmp-maxsize</c>, so the stream never has to evict an idempotency id.</summary>
     private const int MessagesPerName = 50;
 
     /// <summary>How long a message may be resent: safely below the default of <c>stream-idmp-duration</c>, after which it could be added again.</summary>
@@ -61,7 +61,7 @@ internal sealed class IdempotentProducer(WorkloadContext context, SimulationRand
 
     private void Send(Action next)
     {
-        // Few faults fall between an execution and its reply, so acknowledged messages are repeated, too.
+        // Also resend some acknowledged messages, because faults rarely hit between a command's execution and its reply, so real duplicates would be rare.
         var newest = _messages.Count - 1;
         var number = random.Chance(0.3) ? (int)random.Between(Math.Max(0, newest - RepeatDistanceMax), newest) : newest;
         _client.Send(Request.Write("XADD", _key, "IDMP", $"p{number / MessagesPerName}", $"m{number}", "*", "message", $"m{number}"), answer =>

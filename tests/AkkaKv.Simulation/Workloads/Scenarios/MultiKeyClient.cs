@@ -3,9 +3,7 @@ using AkkaKv.Simulation.Workloads.Reference;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>
-/// Sends MSET, DEL and MGET with keys of different slots. A router splits them, so each key is checked by itself, but a refusal holds for all.
-/// </summary>
+/// <summary>A simulated client that sends MSET, DEL and MGET with keys in different hash slots. The router splits such commands, so each key is checked separately, but a refused command must have changed none of its keys.</summary>
 internal sealed class MultiKeyClient(WorkloadContext context, ReferenceEngine reference, SimulationRandom random)
 {
     private const int GroupLengthMax = 40;

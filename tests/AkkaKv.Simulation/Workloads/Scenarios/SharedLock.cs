@@ -2,7 +2,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>A lock by SET NX PX with several contenders. No two of them may be sure at the same time that they hold it.</summary>
+/// <summary>Simulates several clients competing for a lock with SET NX PX, and checks that no two of them are ever certain to hold it at the same time.</summary>
 internal sealed class SharedLock(WorkloadContext context, SimulationRandom random) : ICheckedKeys
 {
     private const int Contenders = 3;

@@ -20,7 +20,7 @@ public sealed class ListpackValidationTests
         {
             for (var value = 0; value < 256; value++)
             {
-                // The middle of a long string is only data, so trying a few byte values there is enough.
+                // The middle of a long string in the listpack holds no headers, so corrupting it with only a few byte values is enough.
                 if (at > 400 && at < Pack.Length - 20 && value % 50 != 0)
                 {
                     continue;

@@ -133,7 +133,7 @@ public class QuorumLeadershipTests
         leadership.Acknowledge(1, 150);
         leadership.Count(150);
 
-        // The new member has not caught up yet, and the old one stays until it has.
+        // The quorum's member list must not change yet: the new member has not caught up, and the member that it replaces stays until then.
         Assert.Null(leadership.NextMark());
         leadership.Attach(2, d);
         leadership.Acknowledge(2, 150);

@@ -2,14 +2,8 @@ using System.Text;
 
 namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 
-/// <summary>
-/// Runs the automaton of a pattern over a text, in all its possible states at once. A character visits each state once at most, and each visit is charged
-/// to the budget.
-/// </summary>
-/// <remarks>
-/// .NET's regular expression engines can only be stopped by a timeout, which would let servers decide differently. Even the engine without backtracking takes
-/// seconds for <c>(a{1,20}){20}b</c> in 600 characters.
-/// </remarks>
+/// <summary>Matches a regular expression by simulating its NFA, tracking all possible states at once. Each character of the text visits each state at most once, and each visit is charged to the JSON path's work budget.</summary>
+/// <remarks>.NET's regular expression engines are not used because only a timeout can stop them, so the same command could succeed on one server and fail on another. Even the non-backtracking engine takes seconds for <c>(a{1,20}){20}b</c> on 600 characters.</remarks>
 internal sealed class PatternMatcher(JsonPathStepBudget budget)
 {
     private int[] _pending = [];

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 
-/// <summary>Reads the characters, escapes and classes of a pattern. After an error the position is at the end.</summary>
+/// <summary>Parses the characters, escapes and character classes of a regular expression. On an error it skips to the end of the text.</summary>
 internal sealed class RegexSyntaxReader(string text)
 {
     /// <summary>The maximum nesting depth of groups and classes in a regular expression, as in RedisJSON.</summary>
@@ -49,7 +49,7 @@ internal sealed class RegexSyntaxReader(string text)
         return rune;
     }
 
-    /// <summary>Reads a character, an escape or a class.</summary>
+    /// <summary>Parses one regular expression element that matches a single character: a literal, an escape or a character class.</summary>
     public CharacterSet ReadSet()
     {
         int start = _at;
@@ -109,7 +109,7 @@ internal sealed class RegexSyntaxReader(string text)
         List<Predicate<Rune>> members = [];
         do
         {
-            // Class intersections and differences are not supported, and must not be read as literal characters.
+            // Reject the set operators for regex character classes, such as intersection and difference. They are not supported and must not be read as literal characters.
             if (depth > NestingMax || Rest is ['&', '&', ..] or ['-', '-', ..] or ['~', '~', ..])
             {
                 Fail();
