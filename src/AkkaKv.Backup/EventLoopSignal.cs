@@ -5,7 +5,7 @@ internal sealed class EventLoopSignal(JobEventLoop loop)
 {
     private readonly List<TaskCompletionSource<bool>> _waiters = [];
 
-    /// <summary>Wakes all current waiters, which continue in later steps of the event loop.</summary>
+    /// <summary>Wakes all tasks that are waiting for this signal. They resume later on the event loop, not inside this call.</summary>
     public void Notify()
     {
         foreach (var waiter in _waiters)

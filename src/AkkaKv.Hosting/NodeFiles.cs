@@ -25,7 +25,7 @@ internal sealed class NodeFiles : IDisposable
 
     /// <summary>Loads the options and locks the directory.</summary>
     /// <param name="options">The embedded node's options.</param>
-    /// <param name="port">The port, which replaces a 0 in the options.</param>
+    /// <param name="port">The port to listen on if the options specify port 0.</param>
     /// <param name="log">Receives warnings about the configuration.</param>
     /// <exception cref="AkkaKvException">The node's options are invalid.</exception>
     /// <exception cref="NodeStartException">The node's directory cannot be used.</exception>

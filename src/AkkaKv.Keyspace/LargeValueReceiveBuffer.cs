@@ -39,7 +39,7 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
     /// <summary>How many bytes the value has.</summary>
     public int Length { get; }
 
-    /// <summary>Whether a store has taken ownership of the memory.</summary>
+    /// <summary>Whether the key store has taken over this buffer's memory as a stored value.</summary>
     public bool IsTaken => _block == null;
 
     /// <summary>The address of the received value's bytes.</summary>
@@ -71,7 +71,7 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
     /// <inheritdoc/>
     public override Span<byte> GetSpan() => new(LargeBlock.Content(_block), Length + LineEndLength);
 
-    /// <summary>Keeps the memory, which never moves, from being freed. The caller is about to write from <paramref name="elementIndex"/> on.</summary>
+    /// <summary>Adds a reference to the buffer so that it is not freed; its memory never moves, so no real pinning is needed. The caller is about to write to it, starting at <paramref name="elementIndex"/>.</summary>
     /// <exception cref="ObjectDisposedException">The last reference was already released.</exception>
     public override MemoryHandle Pin(int elementIndex = 0)
     {
@@ -88,7 +88,7 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
     /// <inheritdoc/>
     public override void Unpin() => Release();
 
-    /// <summary>Whether the span is exactly this buffer's value, and no store has taken it.</summary>
+    /// <summary>Whether <paramref name="bytes"/> covers exactly the value in this receive buffer (same address and length), and no key store has taken ownership of the memory yet.</summary>
     internal bool Holds(ReadOnlySpan<byte> bytes) =>
         _block != null && bytes.Length == Length && Unsafe.AreSame(ref MemoryMarshal.GetReference(bytes), ref *LargeBlock.Content(_block));
 

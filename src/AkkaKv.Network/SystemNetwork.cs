@@ -61,7 +61,7 @@ public sealed class SystemNetwork : INetwork
         }
     }
 
-    /// <summary>The work begins on the pool, so the callback never runs inside the caller's locks.</summary>
+    /// <summary>Runs the work on the thread pool and passes its result to the callback, so the callback never runs while the caller still holds its locks.</summary>
     private static void Report<T>(Func<Task<T>> work, Action<T> done) => _ = Task.Run(async () => done(await work().ConfigureAwait(false)));
 
     private static async Task<ConnectResult> ConnectAsync(ConnectRequest request)
@@ -97,7 +97,7 @@ public sealed class SystemNetwork : INetwork
                 socket.Connect(endPoint);
             }
 
-            // The deadline may have closed the socket just after it connected.
+            // Check the timeout again: its callback may have closed the socket just after the connect succeeded.
             return deadline.IsCancellationRequested ? throw new SocketException((int)SocketError.TimedOut) : SystemSocket.Unwatched(socket);
         }
         catch

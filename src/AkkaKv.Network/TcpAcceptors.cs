@@ -135,6 +135,6 @@ public sealed class ListenException(string host, SocketException cause) : Socket
     /// <inheritdoc/>
     public override string Message => cause.Message;
 
-    /// <summary>Whether the only problem is that this machine does not have the address.</summary>
+    /// <summary>Whether listening failed only because this machine does not have the address, or does not support its address family.</summary>
     internal bool IsOfMissingAddress => SocketErrorCode is SocketError.AddressNotAvailable or SocketError.AddressFamilyNotSupported;
 }

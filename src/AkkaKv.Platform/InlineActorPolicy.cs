@@ -9,6 +9,6 @@ public static class InlineActorPolicy
     /// <summary>Whether the calling thread must not run actors.</summary>
     public static bool IsForbidden => _isForbidden;
 
-    /// <summary>The calling thread runs no actors from now on.</summary>
+    /// <summary>Forbids the calling thread to run actors from now on.</summary>
     public static void Forbid() => _isForbidden = true;
 }

@@ -9,7 +9,7 @@ public static class StartupGarbageCollection
     /// <summary>Moves all live objects to the oldest generation and gives the free memory back. It stops all threads for some milliseconds.</summary>
     public static void Collect()
     {
-        // A collection promotes an object by one generation.
+        // Collect twice, because each garbage collection promotes a surviving object by only one generation.
         GC.Collect(0);
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
     }

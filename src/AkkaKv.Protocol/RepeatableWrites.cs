@@ -21,7 +21,7 @@ public enum WriteRepeatRule
     /// <summary>ZADD is repeatable if no option precedes its first score.</summary>
     NoLeadingOption,
 
-    /// <summary>JSON.SET is repeatable for the whole document, without an option. Another path may select something else the second time.</summary>
+    /// <summary>JSON.SET can safely run twice if it sets the whole document and has no option. Any other path may select different values on the second run.</summary>
     WholeDocument,
 }
 

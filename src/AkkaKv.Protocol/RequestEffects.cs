@@ -16,6 +16,6 @@ public enum RequestEffects
     /// <summary>The requests write, and leave the same data when they run twice.</summary>
     Overwrites = 2,
 
-    /// <summary>Running the requests a second time would change the data again, or mislead the client.</summary>
+    /// <summary>The requests are not safe to resend: a second run would change the data again, or give the client a misleading reply.</summary>
     Unrepeatable = Reads | Overwrites,
 }

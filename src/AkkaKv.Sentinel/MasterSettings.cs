@@ -66,12 +66,9 @@ public sealed record MasterSettings
     /// </summary>
     public long StuckAfterMs { get; init; } = StuckAfterDefaultMs;
 
-    /// <summary>The names of renamed commands at the instances.</summary>
+    /// <summary>The names that the sentinel must use for commands that were renamed on the monitored master and its replicas.</summary>
     public RenamedCommandNames CommandNames { get; init; } = RenamedCommandNames.Usual;
 
-    /// <summary>
-    /// Whether a broken link with a refused reconnection marks the instance down at once, without waiting for <see cref="DownAfterMs"/>. The process is gone,
-    /// so waiting would only prolong the outage.
-    /// </summary>
+    /// <summary>Whether an instance is marked as down immediately, without waiting for <see cref="DownAfterMs"/>, when its connection breaks and the reconnect is refused. That shows that its process is gone, so waiting would only prolong the outage.</summary>
     public bool TrustHardEvidence { get; init; } = true;
 }

@@ -27,7 +27,7 @@ public sealed class InlineDispatcher : MessageDispatcher
 
     public InlineDispatcher(MessageDispatcherConfigurator configurator) : base(configurator)
     {
-        // The dispatcher checks after each message whether it may keep using the sender's thread.
+        // Run one message at a time, so that the dispatcher can check after each whether it has used the sender's thread for too long.
         Throughput = 1;
         _neverWaits = configurator.Config.GetBoolean("never-waits");
     }
@@ -106,7 +106,7 @@ public sealed class InlineDispatcherConfigurator : MessageDispatcherConfigurator
 {
     private readonly InlineDispatcher _instance;
 
-    /// <summary>Called by the actor system with the dispatcher's own section of the configuration.</summary>
+    /// <summary>Creates the configurator. Akka calls this constructor with the dispatcher's section of the HOCON configuration.</summary>
     public InlineDispatcherConfigurator(Config config, IDispatcherPrerequisites prerequisites)
         : base(config, prerequisites) => _instance = new InlineDispatcher(this);
 

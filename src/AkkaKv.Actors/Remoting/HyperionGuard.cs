@@ -10,11 +10,7 @@ namespace AkkaKv.Actors.Remoting;
 /// Validates a message before the Hyperion serializer reads it. Hyperion's own type filter is not enough: Hyperion allocates as much memory as any length field
 /// claims (even for a type name), allows unlimited nesting, and caches every type name that it has refused.
 /// </summary>
-/// <remarks>
-/// A message passes if it is one value of a listed type, each field and element has exactly its declared type, and each length is covered by the bytes that
-/// follow. Listed types are classes and arrays of them; other fields are strings, ints, longs and bools. Only strings may be null. Names are compared as bytes,
-/// and never looked up.
-/// </remarks>
+/// <remarks>A message is accepted only if it is a single value of an allowed type, every field and element has exactly its declared type, and no length field exceeds the remaining bytes. The allowed types are the listed classes and arrays of them; fields may also be strings, ints, longs or bools. Only strings may be null. Type names are compared as bytes, and never resolved to types.</remarks>
 internal sealed class HyperionGuard : ITypeFilter
 {
     /// <summary>
@@ -42,7 +38,7 @@ internal sealed class HyperionGuard : ITypeFilter
         type,
         Encoding.UTF8.GetBytes(NameOf(type)),
 
-        // Hyperion writes fields in order of their names.
+        // Sort the fields by name, because that is the order in which the Hyperion serializer writes them.
         [.. type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).OrderBy(field => field.Name)
             .Select(field => field.FieldType)]));
 

@@ -21,7 +21,7 @@ internal sealed class ManifestPageReader(ArchiveFiles files, Action<BackupExcept
     public IAsyncEnumerable<T> WalkAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, CancellationToken stop) =>
         WalkAsync(folder, kind, list, long.MinValue, long.MaxValue, stop);
 
-    /// <summary>The items with a key from <paramref name="min"/> to <paramref name="max"/>, in the list's order.</summary>
+    /// <summary>Enumerates, in order, the items of a backup manifest's list whose keys overlap the range from <paramref name="min"/> to <paramref name="max"/>.</summary>
     public async IAsyncEnumerable<T> WalkAsync<T>(
         string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, long min, long max, [EnumeratorCancellation] CancellationToken stop)
     {
@@ -39,7 +39,7 @@ internal sealed class ManifestPageReader(ArchiveFiles files, Action<BackupExcept
         }
     }
 
-    /// <summary>The first item with a key from <paramref name="min"/> to <paramref name="max"/>.</summary>
+    /// <summary>Finds the first item of a backup manifest's list whose keys overlap the range from <paramref name="min"/> to <paramref name="max"/>.</summary>
     public async Task<T?> FindFirstAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, long min, long max, CancellationToken stop)
     {
         await foreach (var item in WalkAsync(folder, kind, list, min, max, stop))
@@ -73,9 +73,7 @@ internal sealed class ManifestPageReader(ArchiveFiles files, Action<BackupExcept
     public async Task<List<StoredChain>> ReadChainsAsync(string backup, Manifest manifest, CancellationToken stop) =>
         [.. await ReadAllAsync(ArchiveNames.Index(backup), ManifestListTypes.Chains, manifest.EndedChains, stop), .. manifest.Chains];
 
-    /// <summary>
-    /// Collects the names of all files (pages) that store a backup manifest's list. The pages form a tree, whose leaves need not be read for this.
-    /// </summary>
+    /// <summary>Collects the names of all files (pages) that store a list of a backup manifest. The pages form a tree, and only the inner pages are read, because they name the leaves.</summary>
     public async Task CollectNamesAsync<T>(
         string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, HashSet<string> names, CancellationToken stop)
     {

@@ -13,7 +13,7 @@ namespace AkkaKv.Backup.Copying;
 /// <param name="sourceName">
 /// A description of the source cluster. Every copy from that source writes it into the keys that mark the target as having an unfinished copy.
 /// </param>
-/// <param name="options">The copy's options, which say what the first load may remove.</param>
+/// <param name="options">The copy's options, which decide whether the initial load may delete keys that the target cluster already has.</param>
 /// <param name="progress">The job's progress.</param>
 internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, string sourceName, CopyOptions options, JobProgress progress)
 {
@@ -34,18 +34,15 @@ internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, str
     /// <summary>How many times a restore point was applied to the target.</summary>
     public long Steps { get; private set; }
 
-    /// <summary>
-    /// Whether the operator has allowed the copy to remove the target's keys in its next step. If an earlier run has already filled the target, --replace alone
-    /// is not enough, because the option may be left over from the first start.
-    /// </summary>
+    /// <summary>Whether the operator has allowed the live copy to delete the target cluster's keys when it applies its first restore point. If an earlier run has already filled the target, --force is needed too, because --replace may be left over from the first start.</summary>
     public bool MayReplace => options.Replaces && !HasBegun && (options.Forces || _state?.Mark is not { Job: Job });
 
-    /// <summary>A counter that changes whenever slots are rebuilt on the target.</summary>
+    /// <summary>A counter that changes whenever the copy clears hash slots on the target cluster in order to refill them.</summary>
     public long Clears => _marking.Clears;
 
     public async Task<long> CountKeysAsync(CancellationToken stop) => (await target.InspectAsync(stop)).Keys;
 
-    /// <summary>Refuses a target that this copy may not overwrite. Returns the name of the restore point at which an earlier run was stopped, if any.</summary>
+    /// <summary>Throws if this live copy may not overwrite the target cluster. If the target holds an earlier run of the same copy, returns the name of the restore point at which that run was suspended; otherwise null.</summary>
     public async Task<string?> AdmitAsync(CancellationToken stop)
     {
         var former = _state;
@@ -112,14 +109,14 @@ internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, str
         await CompleteAsync(point, stop);
     }
 
-    /// <summary>Called while no new restore point arrives: detects that the target was promoted, and rebuilds any data that the target has lost.</summary>
+    /// <summary>Checks the copy's target cluster while there is no new restore point to apply: detects whether it was promoted to normal use, and rewrites any data that it has lost.</summary>
     public Task WatchAsync(CancellationToken stop) =>
         !HasBegun ? AdmitAsync(stop) : Applied is { } point ? AdvanceAsync(point, stop) : target.CommitAsync(stop);
 
-    /// <summary>Writes to every shard of the target, so that the copy's next step can detect whether a shard has lost any data written so far.</summary>
+    /// <summary>Writes to every shard of the target cluster, so that the live copy's next update of the target can detect whether a shard has lost any data written so far.</summary>
     public Task ProbeAsync(CancellationToken stop) => target.SetCompleteAsync(true, stop);
 
-    /// <summary>Records the applied restore point, if any, on the target, so that the copy's next run can continue from it.</summary>
+    /// <summary>Stores the name of the last applied restore point, if any, in the target cluster, so that the live copy can resume from there when it is run again.</summary>
     public Task SuspendAsync(CancellationToken stop) =>
         HasBegun && Applied is { } point ? target.SuspendAsync(CopyStagingArchive.NameOf(point), stop) : Task.CompletedTask;
 
@@ -153,7 +150,7 @@ internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, str
 
     private async Task CompleteAsync(RestorePoint point, CancellationToken stop)
     {
-        // A shard that has lost keys may have lost users too.
+        // Send the ACL users if they have changed, and also after slots were rebuilt on the target: a shard that has lost keys may have lost its users too.
         if (_completedClears != Clears || !_sentUsers.SequenceEqual(point.Users))
         {
             await _users.ApplyAsync(_sentUsers, point.Users, _state!, stop);

@@ -12,7 +12,7 @@ namespace AkkaKv.Backup.Recording;
 internal sealed class ClusterBackupRecorder(
     JobEventLoop loop, ClusterFinder finder, ServerConnectionOptions access, IArchiveWriter writer, RecorderOptions options, JobProgress progress)
 {
-    /// <summary>How long a single backup waits without progress.</summary>
+    /// <summary>How long a one-time backup may go without progress before it fails.</summary>
     public const long PatienceMs = 60_000;
 
     private const string PointsTopic = "Restore points";
@@ -100,10 +100,7 @@ internal sealed class ClusterBackupRecorder(
         due.MinBy(shard => shard.Feed.Log!.StartedAt)?.BeginRebase();
     }
 
-    /// <summary>
-    /// Resumes the last run's backup chains. A run that ended while it was replacing a base snapshot has left two chains for one shard; the one that restore
-    /// points refer to is continued.
-    /// </summary>
+    /// <summary>Resumes the backup chains (a snapshot and its log) that the previous run left open. If that run ended while replacing a shard's base snapshot, the shard has two chains; the one that restore points refer to is continued, and the other is ended.</summary>
     private void Resume()
     {
         foreach (var chain in writer.Resumable.OrderByDescending(chain => chain.FirstPointMs))
@@ -163,7 +160,7 @@ internal sealed class ClusterBackupRecorder(
             run.Warn(PointsTopic, $"none can be taken, because {obstacle}");
         }
 
-        // The longer the masters may hold back replies, the rarer the attempts at a restore point, so allow time for several attempts.
+        // A one-time backup fails if it makes no progress for too long. The timeout must cover several attempts at a restore point, and attempts are further apart the longer the masters are allowed to delay replies for one.
         if (!run.IsContinuous && stalledMs > PatienceMs + (3L * CheckpointRoundScheduler.HoldSpacing * options.HoldMs))
         {
             var detail = run.Problem is var (topic, message) ? $" {topic}: {message}." : "";

@@ -2,10 +2,7 @@ using AkkaKv.Backup.Archives;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>
-/// The number that each database's keys will have after the SWAPDBs that are still to come. A target cannot swap only some slots, so keys are written to their
-/// final database at once.
-/// </summary>
+/// <summary>Maps each database number to the number that its keys will have after the SWAPDB commands still to be replayed. The target cluster cannot apply SWAPDB to only some hash slots, so keys are written directly to their final database.</summary>
 internal sealed class SwapDbMap
 {
     private readonly Dictionary<int, int> _finalNumbers = [];
@@ -22,7 +19,7 @@ internal sealed class SwapDbMap
 
     public int this[int database] => _swapsLeft == 0 ? database : _finalNumbers.GetValueOrDefault(database, database);
 
-    /// <summary>Records that the replay has reached a SWAPDB. Returns false if no further SWAPDB was expected.</summary>
+    /// <summary>Updates the mapping of database numbers when the log replay reaches a SWAPDB. Returns false if no further SWAPDB was expected.</summary>
     public bool TryPassSwap(int first, int second)
     {
         if (_swapsLeft == 0)

@@ -12,7 +12,7 @@ internal sealed class OnDemandSocket(JobEventLoop loop, ConnectedSocket socket, 
     private readonly EventLoopSignal _changed = new(loop);
     private bool _hasStarted;
 
-    /// <summary>Whether a receive is running, during which the buffer belongs to the network's thread.</summary>
+    /// <summary>Whether a socket receive is in progress. While it is, only the network thread may touch the input buffer.</summary>
     private bool _isReceiving;
     private bool _hasEnded;
 

@@ -27,7 +27,7 @@ internal enum AclDenialReason
     Certificate,
 }
 
-/// <summary>Where a refused command came from.</summary>
+/// <summary>How a command that the ACL denied was issued: directly by a client, in a transaction, or by a script.</summary>
 internal enum AclRequestOrigin
 {
     /// <summary>The denied command came directly from a client.</summary>
@@ -47,7 +47,7 @@ internal readonly record struct AclDenial(AclDenialReason Reason, int Argument)
 {
     public bool IsAllowed => Reason == AclDenialReason.None;
 
-    /// <summary>The error text of Redis 8 or Valkey; null where the text of Redis 7.0 applies.</summary>
+    /// <summary>The text of the ACL error as Redis 8 or Valkey words it; null if Redis 7.0's wording is to be used.</summary>
     public string? Message { get; init; }
 
     /// <summary>The error reply for a client whose command the ACL denied.</summary>
@@ -59,7 +59,7 @@ internal readonly record struct AclDenial(AclDenialReason Reason, int Argument)
         _ => $"NOPERM this user has no permissions to run the '{row.FullName}' command",
     };
 
-    /// <summary>The error reply to EXEC for a command that was still allowed when it was queued.</summary>
+    /// <summary>The error for a transaction's command that the ACL allowed when it was queued, but denies at EXEC.</summary>
     public string ErrorInExec() =>
         "NOPERM ACLs rules changed between the moment the transaction was accumulated and the EXEC call. "
         + "This command is no longer allowed for the following reason: "

@@ -15,7 +15,7 @@ internal sealed class FilePasswords
     public void Set(string user, SecretPair passwords) =>
         _hashes[user] = [.. passwords.Accepted.Select(password => AclUser.Hash(Encoding.UTF8.GetBytes(password))).Distinct()];
 
-    /// <summary>Gives a user the passwords of its file, if it has one.</summary>
+    /// <summary>If the ACL user has a password file, replaces the user's passwords with those from the file.</summary>
     public void ApplyTo(AclUser user)
     {
         if (_hashes.TryGetValue(user.Name, out string[]? hashes))

@@ -6,12 +6,12 @@ namespace AkkaKv.Commands.Cluster;
 /// <summary>The target's side of slot moves: starts, completes and ends imports, one at a time.</summary>
 internal sealed class SlotImportCoordinator(CommandEngine engine)
 {
-    /// <summary>The last import that exceeded maxmemory, and the limit at that time.</summary>
+    /// <summary>The most recent slot import that failed for exceeding maxmemory, and the value of maxmemory at that time.</summary>
     private (SlotImport Import, long MaxMemory)? _tooLarge;
 
     private long _lastIdOfFormerRole;
 
-    /// <summary>Records a change between master and replica, after which older connections may not begin an import.</summary>
+    /// <summary>Records that this node has switched between master and replica. Connections opened before the switch may no longer start a slot import.</summary>
     public void RoleChanged() => _lastIdOfFormerRole = engine.Sessions.LastId;
 
     /// <summary>Starts an import on this connection. Returns an error if it cannot start yet, or null.</summary>
@@ -23,14 +23,13 @@ internal sealed class SlotImportCoordinator(CommandEngine engine)
             return "TRYAGAIN This node has not heard yet that slots come to it";
         }
 
-        // The source master may have abandoned this connection and delivered the keys on another connection, and this node forgets that import when its role
-        // changes. Restarting the import would remove those keys.
+        // Refuse connections that were opened before this node's last role change. The source master may since have delivered the keys on another connection, and the role change made this node forget that import, so restarting the import would delete those keys.
         if (session.Id <= _lastIdOfFormerRole)
         {
             return "ERR This node has changed its role since the connection was made";
         }
 
-        // A source master of an earlier release restarts the slot move after an error, and each attempt would fill this node's memory again.
+        // Refuse at once a slot move that has already exceeded the current maxmemory. A source master running an earlier release retries after an error, and each attempt would fill this node's memory again.
         if (_tooLarge is { } failed && failed.Import.Move == move && failed.MaxMemory == engine.Settings.MaxMemory)
         {
             return failed.Import.Failure;
@@ -118,7 +117,7 @@ internal sealed class SlotImportCoordinator(CommandEngine engine)
         return true;
     }
 
-    /// <summary>Marks the import as broken after a command without key arguments has removed keys.</summary>
+    /// <summary>Marks the running slot import, if any, as broken. Called when a command such as FLUSHALL has removed a database's keys wholesale, which may include imported ones.</summary>
     public void KeysRemoved()
     {
         if (engine.Cluster?.Import is { } import)
@@ -137,8 +136,7 @@ internal sealed class SlotImportCoordinator(CommandEngine engine)
 
         engine.Cluster.SetImport(null);
 
-        // The import's connection must not become an ordinary client: writes still in flight could arrive after another attempt has imported the slots, and be
-        // applied twice.
+        // Make further commands on the slot import's connection fail. If it became an ordinary client, writes still in flight could arrive after another attempt has imported the slots, and be applied twice.
         import.Failure ??= "ERR The import of these slots has ended";
     }
 

@@ -6,10 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// The blocked sessions and the order in which they resume. Hosts are notified only between commands, because they react by executing the session's next
-/// requests.
-/// </summary>
+/// <summary>Tracks blocked client sessions and the order in which they resume. An unblocked session's connection is notified only between commands, because it reacts by executing the session's next requests.</summary>
 internal sealed class BlockedSessions(CommandEngine engine)
 {
     private readonly LinkedList<ClientSession> _waiting = [];
@@ -164,7 +161,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         ClientSession? session = _waiting.FirstOrDefault(session => session.Blocked is BlockedOnMigrateTarget wait && wait.Migration == migration);
         if (session is null)
         {
-            // The client has disconnected.
+            // The client that sent MIGRATE has disconnected, so no reply is needed.
             return;
         }
 
@@ -182,7 +179,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
     /// <summary>Marks the requests that wait for a decision on slot ownership as ready to be retried.</summary>
     public void SlotsDecided() => _slotsDecided = true;
 
-    /// <summary>Holds the clients blocked on keys in these slots. Their requests rerun once the slots' owner is decided.</summary>
+    /// <summary>Suspends the clients that are blocked on keys in the given hash slots. Their requests run again once it is decided which shard owns those slots.</summary>
     public void HoldBack(Func<int, bool> isConcerned)
     {
         List<ClientSession> concerned =
@@ -193,7 +190,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>Ends the wait of a session without a reply. Its request runs again after the next <see cref="SlotsDecided"/>.</summary>
+    /// <summary>Stops a blocked client's wait for keys without replying, and keeps the client blocked until slot ownership is decided. Its request runs again after the next <see cref="SlotsDecided"/>.</summary>
     public void HoldBack(ClientSession session, OwnedArguments request)
     {
         Remove(session);
@@ -226,7 +223,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         return (aof.IsComplete && aof.FsyncedOffset >= wait.FileOffset ? 1 : 0, engine.Replication.CountReplicasFsyncedAt(wait.Offset));
     }
 
-    /// <summary>Replies to a WAITAOF with the current counts.</summary>
+    /// <summary>Replies to a WAITAOF with the number of local nodes (0 or 1) and of replicas that have fsynced the client's writes so far.</summary>
     public void ReplyFsyncs(ClientSession session, BlockedForFsync wait)
     {
         (int local, int replicas) = CountFsyncs(wait);
@@ -262,7 +259,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>Resumes unblocked sessions, and reruns held requests whose hold has ended.</summary>
+    /// <summary>Resumes unblocked sessions, and reruns requests that were waiting for a client pause, a MIGRATE or a slot ownership decision that is now over.</summary>
     public void ResumeReady(long nowMs)
     {
         if (_resuming || (_ready.Count == 0 && _heldBack == 0))
@@ -309,7 +306,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         {
             if (session.Blocked is not HeldBackRequest request)
             {
-                // An earlier request in this loop has closed the session.
+                // Skip a session that was closed by a request that this loop ran earlier.
                 continue;
             }
 
@@ -328,9 +325,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>
-    /// Runs a held request so that an internal error in it affects neither the other held requests nor the client whose requests are currently being processed.
-    /// </summary>
+    /// <summary>Runs a postponed request. If it throws, only its own client is disconnected; the other postponed requests and the client currently being served are not affected.</summary>
     private ExecutionResult ExecuteHeldBack(ClientSession session, HeldBackRequest request, long nowMs)
     {
         try

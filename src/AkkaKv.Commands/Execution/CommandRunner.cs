@@ -57,12 +57,10 @@ internal sealed class CommandRunner
     /// <summary>How long the last request ran, with its transaction or script.</summary>
     public long ElapsedMs => _lastNanoseconds / 1_000_000;
 
-    /// <summary>When the last request's command ended, by <see cref="Host.IServerControl.TimestampNanoseconds"/>; 0 if none ran.</summary>
+    /// <summary>The time at which the last request's command finished, on the clock of <see cref="Host.IServerControl.TimestampNanoseconds"/>; 0 if no command ran.</summary>
     public long EndedAtNanoseconds => _endedAt;
 
-    /// <summary>
-    /// Starts timing a request. If it directly <paramref name="follows"/> another request, its timing starts where the previous command ended.
-    /// </summary>
+    /// <summary>Starts timing a request. <paramref name="follows"/> means that it runs directly after another request, so the previous command's end time is reused as its start time.</summary>
     public void Begin(bool follows)
     {
         if (!follows)
@@ -207,7 +205,7 @@ internal sealed class CommandRunner
             ClientSession session = node.Value;
             if (session.Host.HasHungUp)
             {
-                // The client has disconnected, but a later request overtook the disconnect message. Data served to this client would be lost.
+                // Skip a blocked client that has disconnected but whose disconnect message has not been processed yet. Any data popped for it would be lost.
                 continue;
             }
 
@@ -247,7 +245,7 @@ internal sealed class CommandRunner
     /// Serves a blocked command. Redis 7.0 answers from the key that became ready. Redis 8.8 reruns the command, so its first existing key is used; a pop
     /// cannot block again, because one of its keys has elements. Stream reads are never rerun, because their wait holds the resolved ids.
     /// </summary>
-    /// <remarks>Rerunning includes the ACL check, because permissions may have changed during the wait.</remarks>
+    /// <remarks>In Redis 8 mode, a blocked command's ACL permissions are checked again before it is served, because they may have changed during the wait.</remarks>
     private bool ServeFrom(BlockedOnKeys blocked, ReadOnlySpan<byte> key)
     {
         if (_engine.Settings.RepliesAsRedis8 && _context.Session.Account is { HasAllPermissions: false }
@@ -370,7 +368,7 @@ internal sealed class CommandRunner
         _calls.Ran(session, row, request, cost, failed, context.NowMs);
     }
 
-    /// <summary>Counts the command's error reply. Returns whether there was one.</summary>
+    /// <summary>If the command has replied with an error, adds it to the error statistics (unless it is already counted) and returns true.</summary>
     private bool RecordErrors(ReplyWriter reply)
     {
         if (reply.ErrorCount == _errorsSeen)

@@ -39,7 +39,7 @@ public sealed class HostEvents(CommandEngine engine)
         }
         else
         {
-            // A master expires all keys itself, so the keys that clients wrote while it was a replica need no separate tracking.
+            // This node is now a master and expires all keys itself, so stop separately tracking the expiring keys that clients wrote while it was a replica.
             engine.Expiry.OfReplica.Clear();
         }
 
@@ -49,7 +49,7 @@ public sealed class HostEvents(CommandEngine engine)
         engine.Waiting.ResumeReady(nowMs);
     }
 
-    /// <summary>Retries held writes after the lease state has changed; they then run or are refused.</summary>
+    /// <summary>Retries the writes that were waiting for the master's lease, after the lease was gained or lost. Each is then executed or refused.</summary>
     public void WriteRightChanged(long nowMs) => engine.Waiting.ResumeReady(nowMs);
 
     /// <summary>Completes a MIGRATE with the result of its transfer.</summary>
@@ -64,10 +64,7 @@ public sealed class HostEvents(CommandEngine engine)
     /// <summary>Whether clients wait for replies to requests forwarded to the new master.</summary>
     public bool AwaitsSuccessor => engine.SuccessorForwarder.Waiting > 0;
 
-    /// <summary>
-    /// Completes a forwarded request with the new master's <paramref name="reply"/>. Without a reply, the request may still have been executed if it
-    /// <paramref name="wasSent"/>.
-    /// </summary>
+    /// <summary>Completes a client request that this former master forwarded to the new master, using the new master's <paramref name="reply"/>. If there is no reply but <paramref name="wasSent"/> is true, the request may still have been executed.</summary>
     public void EndLateRequest(ForwardedClientRequest late, ReadOnlySpan<byte> reply, bool wasSent, long nowMs)
     {
         engine.SuccessorForwarder.End(late, reply, wasSent);

@@ -29,10 +29,10 @@ internal sealed class MigratingKeys
         }
     }
 
-    /// <summary>Whether any key migrates.</summary>
+    /// <summary>Whether MIGRATE is currently moving any key to another server.</summary>
     public bool Any => _count > 0;
 
-    /// <summary>Starts holding writes to the keys of <paramref name="migration"/>. Not needed with COPY, which keeps the keys.</summary>
+    /// <summary>Makes writes to the keys of <paramref name="migration"/> wait until the MIGRATE has finished. Does nothing for MIGRATE with COPY, which does not delete the keys.</summary>
     public void Add(Migration migration)
     {
         if (migration.KeepsKeys)
@@ -118,7 +118,7 @@ internal sealed class MigratingKeys
         }
     }
 
-    /// <summary>The target's first error reply; null if there was none. As in Redis, the reply to AUTH counts only once a key's reply has arrived.</summary>
+    /// <summary>Returns the first error that MIGRATE's target server replied with, or null. As in Redis, an error reply to AUTH is reported only if the reply for at least one key has also arrived.</summary>
     private static string? FirstError(Migration migration, MigrationResult result) =>
         result.Replies.Count <= migration.Preliminaries ? null : result.Replies.FirstOrDefault(reply => reply.StartsWith('-'));
 
@@ -167,7 +167,7 @@ internal sealed class MigratingKeys
         }
     }
 
-    /// <summary>Replicas receive a migration as a DEL.</summary>
+    /// <summary>Propagates the removal of the keys that MIGRATE has moved as one DEL command.</summary>
     private void Propagate(Database database, List<byte[]> removed)
     {
         if (removed.Count == 0)

@@ -9,6 +9,6 @@ public enum ClusterEndpointType
     /// <summary>Cluster clients get a node's <c>cluster-announce-hostname</c>, if the node has one.</summary>
     Hostname,
 
-    /// <summary>No host: the client uses the host that it is connected to, with the reported port.</summary>
+    /// <summary>Cluster clients are given only a node's port, and combine it with the host that they are already connected to.</summary>
     Unknown,
 }

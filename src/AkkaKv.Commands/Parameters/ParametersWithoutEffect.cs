@@ -14,7 +14,7 @@ internal static class ParametersWithoutEffect
 
     public static readonly ConfigParameter[] All =
     [
-        // Redis internals that AkkaKv implements differently, with the same result.
+        // Parameters that tune Redis internals. They have no effect, because AkkaKv achieves the same results in other ways.
         Row("activerehashing", YesNo, true),
         Row("active-defrag-max-scan-fields", Number(1), 1000),
         Row("aof-rewrite-incremental-fsync", YesNo, true),
@@ -37,7 +37,7 @@ internal static class ParametersWithoutEffect
         Row("ignore-warnings", AnyText, "", EmptyIsValue),
         Row("proc-title-template", CheckedText(ProcessTitle.Check), "{title} {listen-addr} {server-mode}", EmptyIsValue),
 
-        // Node discovery and replica migration in Redis Cluster. In AkkaKv the sentinels decide these.
+        // Parameters for Redis Cluster's node discovery and replica migration. They have no effect, because in AkkaKv the sentinels do both jobs.
         Row("cluster-allow-replica-migration", YesNo, true),
         Row("cluster-announce-bus-port", PortNumber, 0),
         Row("cluster-announce-ip", AnyText, ""),

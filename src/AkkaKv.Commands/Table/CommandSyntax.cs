@@ -47,7 +47,7 @@ internal ref struct CommandSyntax
         return reader._rest.IsEmpty ? arguments : throw new FormatException($"Nothing may stand at '{reader._rest}' of '{text}'.");
     }
 
-    /// <summary>Parses a list of arguments up to and including the character <paramref name="end"/>.</summary>
+    /// <summary>Parses a list of argument descriptions in a command's syntax notation, and consumes the closing character <paramref name="end"/>.</summary>
     private List<CommandArgument> ReadList(char separator, char end)
     {
         var arguments = new List<CommandArgument>();

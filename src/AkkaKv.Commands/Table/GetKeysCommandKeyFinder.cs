@@ -2,13 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>
-/// Finds the keys for COMMAND GETKEYS, whose request is not executed and may be malformed. If a key specification does not fit, Redis falls back to parsing the
-/// key count like C's atoi, so <c>SINTERCARD 1.5 a</c> has one key.
-/// </summary>
+/// <summary>Finds a request's keys for COMMAND GETKEYS. The request is not executed and may be malformed. If it does not match the command's key specifications, the key count is parsed leniently, like C's atoi, as in Redis: <c>SINTERCARD 1.5 a</c> has one key.</summary>
 internal static class GetKeysCommandKeyFinder
 {
-    /// <summary>The specification for keys whose access flags are unknown.</summary>
+    /// <summary>A placeholder key specification without flags, for keys of which it is unknown whether the command reads or writes them.</summary>
     private static readonly KeySpec Unflagged = KeySpec.Range("", 0);
 
     /// <summary>Adds the argument positions of a request's keys, each with the key specification that found it; adds none if the request is invalid.</summary>

@@ -4,19 +4,16 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values;
 
-/// <summary>
-/// The location of a key's value, through which editors read its bytes, resize it and change its layout. Each of these may move the key's block and update the
-/// table, which invalidates earlier spans and addresses. Valid until the table itself changes.
-/// </summary>
+/// <summary>A handle to a key's value, used to read its bytes, resize it or change its memory layout. A change may move the key's memory block, which invalidates spans and addresses obtained earlier. The handle itself is valid until the database's hash table is changed by other means.</summary>
 internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot slot)
 {
     // As Redis's sds: a string that grows gets twice what it needs, but at most a megabyte more.
     private const int MaxHeadroom = 1024 * 1024;
 
-    // A value may shrink in place as long as it wastes no more than half of its room, or no more than this.
+    // A value with at most this many bytes of capacity always shrinks in place. A larger one does so only if it still fills at least half of its capacity.
     private const int NegligibleRoom = 128;
 
-    // When a compactly encoded value outgrows the slab allocator's largest block, its spare capacity is its length divided by this number.
+    // A listpack or other compactly encoded value that outgrows the slab allocator's largest block gets spare capacity equal to its length divided by this number.
     private const int PackedHeadroomShare = 8;
 
     /// <summary>The memory block that currently stores the key.</summary>
@@ -40,7 +37,7 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
     /// <summary>The index of hashes with expiring fields.</summary>
     public Expiry.ExpiringHashes ExpiringHashes => contents.ExpiringHashes;
 
-    /// <summary>The index of streams with idempotent ids.</summary>
+    /// <summary>The index of the streams that track idempotent XADD ids, which is used to expire those ids.</summary>
     public Expiry.ExpiringHashes ExpiringProducers => contents.ExpiringProducers;
 
     /// <summary>The value's memory layout.</summary>
@@ -71,7 +68,7 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
             return entry.Value;
         }
 
-        // A value of maximum length gets no headroom, but field expiries may take a compact hash slightly beyond the maximum.
+        // Add spare capacity only up to the maximum value length, but never allocate less than requested: field expiries may make a listpack-encoded hash slightly longer than that maximum.
         var capacity = length < oldLength ? length : Math.Max(length, Math.Min(length + Headroom(entry, length), EntryBlock.MaxLength));
         if (entry.IsOutlined && capacity > SizeClasses.MaxSize)
         {
@@ -88,9 +85,7 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
         return successor.Value;
     }
 
-    /// <summary>
-    /// Replaces the value's layout and content. The old bytes are freed, but not the blocks that they point to; the caller must hand those over or free them.
-    /// </summary>
+    /// <summary>Replaces the value's memory layout and content. The old value's bytes are freed, but not the allocations that they point to; the caller must reuse those in the new value or free them.</summary>
     /// <param name="layout">The value's new memory layout.</param>
     /// <param name="content">The value's new bytes, which must not point into the old value.</param>
     public void Convert(ValueLayout layout, ReadOnlySpan<byte> content)
@@ -104,7 +99,7 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
         entry.FreeBlocks(Heap);
     }
 
-    /// <summary>Replaces the key's block. The expiry is kept if the successor has room for one, and removed otherwise.</summary>
+    /// <summary>Replaces the memory block that stores the key and its value. The key keeps its expiry if the new block has room for one, and loses it otherwise.</summary>
     public void Replace(EntryBlock successor)
     {
         var old = Block;
@@ -127,7 +122,7 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
         }
     }
 
-    /// <summary>Moves the key's block, unchanged, to a fuller page of the heap.</summary>
+    /// <summary>Moves the memory block that stores the key and its value to a fuller heap page, to reduce fragmentation. The content does not change.</summary>
     public void Relocate()
     {
         var old = Block;

@@ -47,7 +47,7 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     /// <inheritdoc cref="SocketIo.WatchPeer"/>
     public void WatchPeer() => _io.WatchPeer();
 
-    /// <summary>Whether a pending read leaves the reader's buffer unused.</summary>
+    /// <summary>Whether a read can wait for data without holding on to the caller's buffer.</summary>
     public bool WaitsWithoutBuffer => _io.WaitsWithoutBuffer;
 
     /// <summary>Whether continuations run on the thread pool, because they may take long, instead of on the socket's thread.</summary>
@@ -78,7 +78,7 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
         set => throw new NotSupportedException();
     }
 
-    /// <summary>Starts the stream. Returns true if the caller should read now, false if it must wait for the first bytes.</summary>
+    /// <summary>Starts I/O on the underlying socket. Returns true if the caller should read now, false if it must wait for the first bytes to arrive.</summary>
     /// <param name="connection">
     /// The connection to notify when the socket becomes unusable, or the peer ends its stream while no read is pending. It is passed at the start because an
     /// outgoing stream is created before its connection.
@@ -247,7 +247,7 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
         {
             if (_io.IsDrained)
             {
-                // Set the state first: once TryWait is called, another thread may be notified of input.
+                // Mark the read as waiting before calling TryWait, because from then on another thread may be notified of input and complete the read.
                 Volatile.Write(ref _readState, Waiting);
                 var waits = _io.TryWait();
                 if (waits && !_ended)

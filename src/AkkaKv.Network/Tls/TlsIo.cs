@@ -155,7 +155,7 @@ internal sealed class TlsIo : SocketIo
             }
             catch (Exception e) when (IsEnd(e))
             {
-                // The peer has already disconnected.
+                // Ignore a failure to send the TLS close notification: the peer has already disconnected.
             }
         }
     }
@@ -183,7 +183,7 @@ internal sealed class TlsIo : SocketIo
         }
     }
 
-    /// <summary>A stream that another thread has just closed throws at once, not through its task. On a socket's thread that would end the process.</summary>
+    /// <summary>Starts a read from the TLS stream. If another thread has just closed the stream, it throws synchronously, which would crash the process on a socket thread; the exception is therefore returned as a failed task.</summary>
     private ValueTask<int> BeginRead(Memory<byte> target)
     {
         try
@@ -253,9 +253,7 @@ internal sealed class TlsIo : SocketIo
         return _gathered.AsMemory(0, length);
     }
 
-    /// <summary>
-    /// Whether the sender has to wait; it is notified when the handshake is done. The flag is set before the check, so that the notification cannot be missed.
-    /// </summary>
+    /// <summary>Whether a send must wait for the TLS handshake; if so, the sender is notified when the handshake is done. The waiting flag is set before the handshake's state is checked, so that the notification cannot be missed.</summary>
     private bool WaitsForHandshake()
     {
         Interlocked.Exchange(ref _sendWaits, 1);

@@ -2,10 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>
-/// Decides whether loaded credentials may replace those in use. Only what has changed is judged, so an expired certificate does not block a change of the
-/// authorities.
-/// </summary>
+/// <summary>Decides whether reloaded TLS certificates may replace those in use. Only the ones that changed are validated, so an expired server certificate does not block an update of the CA certificates.</summary>
 internal static class TlsReloadCheck
 {
     /// <summary>Returns whether any certificate differs.</summary>
@@ -16,7 +13,7 @@ internal static class TlsReloadCheck
         differs |= CheckChain("client-cert-file", settings.ClientCertFile, inUse.ClientChain, next.ClientChain, now);
         if (!AreSame(inUse.Authorities, next.Authorities))
         {
-            // During a rotation a bundle may contain an authority that has expired, or one that is not valid yet.
+            // Refuse the CA bundle only if none of its certificates is valid. During a rotation it may contain one that has expired or is not valid yet.
             if (next.Authorities.Count > 0 && next.Authorities.All(authority => WhyInvalid(authority, now) is not null))
             {
                 throw new TlsConfigurationException("ca-file", $"no authority is valid: {WhyInvalid(next.Authorities[0], now)}");

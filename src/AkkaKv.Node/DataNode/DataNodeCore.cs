@@ -107,7 +107,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
         switch (message)
         {
             case ClientConnection { IsReplica: false } when _parts.Stop.IsStopped:
-                // The node has stopped, so a write would not reach the disk. Replicas may still confirm offsets.
+                // Ignore requests from clients once the node has stopped, because their writes would not reach the disk. Replica connections are still served, so that they can confirm offsets.
                 break;
             case IKeyspaceWork work:
                 work.Execute(_turn);
@@ -119,7 +119,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
                 _engine.Housekeeping.ContinueWork(_turn.NowMs);
                 break;
             case RecheckWriteLease:
-                // Nothing to do: the write lease is checked before every message anyway.
+                // This message only wakes the actor: the write lease is checked before every message, so nothing more is needed.
                 break;
             case MasterNotice heard:
                 _parts.Role.OnMasterHeard(heard);
@@ -156,7 +156,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
     {
         if (_parts.Stop.IsStopped)
         {
-            // Keep the data exactly as saved: no more keys expire.
+            // The node is stopping, so skip housekeeping: no more keys may expire, and the data stays exactly as it was saved.
             _replication.Cron();
         }
         else
@@ -179,7 +179,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
         var isNewMap = view.Map is { } map && map.Version > (_engine.Cluster?.View.Map?.Version ?? 0);
         if (isNewMap && _fence is not null)
         {
-            // The write fence must have the new slot map version before the requests that waited for that version resume.
+            // Tell the write fence the new slot map version first, before the requests that were waiting for that version resume.
             _fence.SlotMapKnown = view.Map!.Version;
             _context.Shell.Keyspace.Post(RecheckWriteLease.Instance);
         }
@@ -190,11 +190,11 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
 
     private bool TryReleaseAssignment(ReleaseAssignment request)
     {
-        // A replica holds no unique data if it is not a quorum member, or if it is empty and has never had a master.
+        // A replica can safely leave its shard if it is not a quorum member, or if it is empty and has never had a master: it then holds no data that exists nowhere else.
         var isSurplus = _replication.Quorum.Report is { Members.Count: > 0 } report && !report.Members.Contains(report.Name);
         var isBlank = _replication.Quorum is { Report.Epoch: 0, HasKeys: false };
 
-        // Without a quorum, the replica may hold the only copy, unless it is still connected to the master named in the request.
+        // In a shard without a quorum, a replica may hold the only copy of the data. It may therefore leave only while it is still connected to the master named in the release request.
         var isDismissed = !_replication.Quorum.IsOn && _replication.IsMasterLinkUp && _replication.GetFacts().Master is { } master
             && request.Master == new ShardNode(master.Host, master.Port);
         return _engine.Slots.TryGiveUpAssignment(request.IsByOperator || isSurplus || isBlank || isDismissed);

@@ -50,7 +50,7 @@ internal sealed class ZoneCheck
             yield break;
         }
 
-        // Skip shards that the loss of a single process would stop: they are already reported.
+        // Do not report a zone risk for a shard that the loss of a single process would stop; another health finding already covers that shard.
         foreach (var (shard, zone, byData, bySentinels) in _risks)
         {
             if (byData && shard.Master.State == ProcessState.Ok && shard.Survives(node => node.IsMaster) && shard.KeepsMinReplicasWithoutAnyOne())
@@ -75,7 +75,7 @@ internal sealed class ZoneCheck
             ? "Run equally many data nodes in three zones; the sentinels then repair the placement. akkakv cluster plan SENTINEL shows their next step."
         : "Spread each shard's nodes over three zones.";
 
-    /// <summary>A failover needs the sentinels' quorum. A surviving master needs only a majority of them, and only if it uses a lease.</summary>
+    /// <summary>Whether losing the zone would leave too few sentinels for the shard. If the master is in that zone, enough must remain for a failover. Otherwise a majority must remain, but only if the master needs a lease.</summary>
     private bool LacksSentinels(ObservedShard shard, string zone)
     {
         var voters = _cluster.VotersOf(shard);
@@ -84,10 +84,7 @@ internal sealed class ZoneCheck
             : shard.Master.Info["write_lease"].Length > 0 && voters.Count(voter => voter.IsUp && Of(voter) != zone) <= voters.Count / 2;
     }
 
-    /// <summary>
-    /// A process without a zone uses its host as the zone. But if others have zones, a process that never answered probably has one too, so its zone stays
-    /// unknown.
-    /// </summary>
+    /// <summary>Returns a process's zone; if none is configured, its host counts as its zone. The exception is a process that has never answered while others do have zones: it probably has one too, so its zone is left unknown.</summary>
     private string Of(string zone, string address, bool isHeard) =>
         zone.Length == 0 && (isHeard || !_hasNames) && HostPort.TryParse(address, out var parsed) ? parsed.Host : zone;
 }

@@ -18,7 +18,7 @@ internal sealed class MoveReplies
     private int _refusedLogins;
     private string? _error;
 
-    /// <summary>The number of replies received. Only <see cref="Take"/> shows whether they were successes.</summary>
+    /// <summary>The number of replies received from the slot move's target, including errors. Use <see cref="Take"/> to learn whether any was an error.</summary>
     public long Count => Volatile.Read(ref _count);
 
     /// <summary>The reply selected by <see cref="Keep"/>, as RESP, once it has arrived.</summary>
@@ -42,7 +42,7 @@ internal sealed class MoveReplies
         }
     }
 
-    /// <summary>Keeps the reply with this number, counted from 1, for the caller to inspect even if it is an error.</summary>
+    /// <summary>Saves the text of the connection's Nth reply (counted from 1), even if it is an error, so that the caller can inspect it.</summary>
     public void Keep(long number)
     {
         lock (_lock)

@@ -123,7 +123,7 @@ internal sealed class StartupLoad(
         return null;
     }
 
-    /// <summary>Calls back inside the keyspace actor when the load has ended, with its error or null.</summary>
+    /// <summary>Registers a callback that runs inside the keyspace actor once the data files have finished loading. It receives the error, or null on success.</summary>
     public void Await(Action<Exception?> answer)
     {
         if (_hasEnded)
@@ -139,7 +139,7 @@ internal sealed class StartupLoad(
     /// <summary>Cancels the load because the node is stopping. <see cref="Facts"/> becomes null when the files are released.</summary>
     public void Abandon() => _abandoned.Cancel();
 
-    /// <summary>Describes the node's shard. It reads two references to values that never change, so any thread may call it.</summary>
+    /// <summary>Returns the node's cluster id, shard name and master address. Any thread may call it, because it only reads references to immutable values.</summary>
     private OwnShardIdentity DescribeShard() =>
         new(replication.ClusterId, settings.Replication.MasterName,
             replication.Upstream is { } master ? new HostPort(master.Host, master.Port).ToString() : null);
@@ -168,7 +168,7 @@ internal sealed class StartupLoad(
             return;
         }
 
-        // An append-only file that was just created from the RDB file has that file's replication position.
+        // With quorum writes, an append-only file that was just created from the RDB file has no replication position of its own, so use the RDB file's.
         var place = load.History ?? (replication.Quorum.IsOn ? rdb?.History : null);
         var files = new LoadedFiles(place?.Id.ToString(), place?.Offset ?? 0, load is AofLoad { History: not null }, load.KeyCount > 0, _filesAge);
         var keepsHistory = true;

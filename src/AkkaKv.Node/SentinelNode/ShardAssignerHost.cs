@@ -45,7 +45,7 @@ internal sealed class ShardAssignerHost(NodeSettings settings, AutoShardSettings
             Assigner.Hear(node, announcement.MasterName, now);
         }
 
-        // In a cluster that redis-cli has created, the operator has chosen the replicas.
+        // Do not move replicas between zones in a cluster that was created with redis-cli, because there the operator chose each shard's replicas.
         Assigner.RepairsZones = profile.Options.Balance != false && settings.Membership is null;
         Assigner.Tick(slots.View, slots.HasNone, now);
     }

@@ -6,7 +6,7 @@ namespace AkkaKv.Persistence.Aof;
 /// <summary>Where commands are logged while a rewrite of the append-only file writes the new base file.</summary>
 public enum AofRewriteKind
 {
-    /// <summary>Commands executed during the rewrite go to an increment that is in the manifest.</summary>
+    /// <summary>Commands executed during the append-only file's rewrite are logged to an increment file that the manifest already lists.</summary>
     Continued,
 
     /// <summary>
@@ -105,11 +105,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    /// <summary>
-    /// Begins a new increment file for the command log that has been writing the last one. On failure the last increment does not change. On a slow disk, this
-    /// call may arrive after that log was closed and a new base file was begun. The call then fails, because the old log's commands must not follow the new
-    /// base.
-    /// </summary>
+    /// <summary>Starts a new increment file of the append-only file, to follow <paramref name="last"/>. On failure, the manifest's last increment stays the same. On a slow disk, this call may run after the caller's log was closed and a new base file was started. It then fails, because the old log's commands must not follow the new base file.</summary>
     /// <param name="last">The increment file that the caller has been appending to.</param>
     /// <exception cref="IOException">The disk is full or broken, or <paramref name="last"/> is no longer the manifest's last increment.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
@@ -140,10 +136,10 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    /// <summary>Deletes the file of <see cref="BeginFresh"/>, because its base will not be written.</summary>
+    /// <summary>Deletes the temporary increment file that <see cref="BeginFresh"/> created, because the base file that it was to follow will not be written.</summary>
     public void DropFresh() => DurableFiles.TryDelete(disk, PathOf(Names.TemporaryIncrement));
 
-    /// <summary>Returns the next base file of the append-only file. Committing it calls <see cref="Complete"/>.</summary>
+    /// <summary>Returns the new base file for a rewrite of the append-only file. When the caller commits the file, <see cref="Complete"/> adds it to the manifest.</summary>
     public RdbFile NextBase(AofRewriteKind kind) => new(
         disk,
         DirectoryPath,
@@ -271,11 +267,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         _manifest = next;
     }
 
-    /// <summary>
-    /// Rolls back a failed change, whose manifest may already be on the disk. The current manifest is restored first, and only then are the files deleted that
-    /// it does not name. If it cannot be restored, a start would read the failed change's manifest, which is also complete. Its files therefore stay until the
-    /// next change replaces it.
-    /// </summary>
+    /// <summary>Rolls back a failed change of the append-only file's manifest; the new manifest may already be on disk. The previous manifest is restored first, and only then are the files deleted that it does not list. If restoring fails, a restart would read the new manifest, which is also complete, so its files are kept until the next change replaces it.</summary>
     private void RollBack(AofManifest failed)
     {
         try
@@ -326,7 +318,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The obsolete files stay listed in the manifest and are removed from it later. They are never loaded.
+            // If the manifest cannot be saved now, it keeps listing the obsolete files until a later cleanup. That is harmless, because they are never loaded.
         }
     }
 

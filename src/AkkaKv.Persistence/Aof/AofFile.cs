@@ -77,7 +77,7 @@ public sealed class AofFile : IAofFile
         }
         catch (IOException)
         {
-            // The truncation is retried before the next write.
+            // A failed truncation of the file can be ignored here, because it is retried before the next write.
         }
     }
 }

@@ -1,6 +1,6 @@
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>The bytes are not an RDB file that can be loaded. Nothing after <see cref="Offset"/> was given to the sink.</summary>
+/// <summary>Thrown when the input is not a loadable RDB file. No data after <see cref="Offset"/> has been passed on to the reader's consumer.</summary>
 public sealed class RdbFormatException(string problem, long offset)
     : Exception($"RDB: {problem} at offset {offset}")
 {

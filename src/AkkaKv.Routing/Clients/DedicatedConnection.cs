@@ -22,7 +22,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
 
     public ClientShardRoute Lane => lane;
 
-    /// <summary>The transaction that is open at the master, and how many of its bytes were sent.</summary>
+    /// <summary>The client's transaction that is open on this connection to the master, and how many bytes of its commands were already sent to the master.</summary>
     public (RoutedTransaction Transaction, int Length)? OpenTransaction { get; set; }
 
     /// <summary>Whether the master applies CLIENT CACHING to the next command.</summary>
@@ -31,7 +31,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     /// <summary>After PSYNC the master sends a snapshot and a replication stream, which are passed through unparsed.</summary>
     public bool IsTunnel { get; set; }
 
-    /// <summary>The last request answered on this connection, as long as its reply has not left the router.</summary>
+    /// <summary>The request that the master answered most recently on this connection; null once the router has passed the reply on to the client.</summary>
     public Request? LastAnswered
     {
         get => _lastAnswered is var (request, generation) && request.Generation == generation ? request : null;
@@ -40,10 +40,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
 
     public bool IsPaused { get; private set; }
 
-    /// <summary>
-    /// Whether the master has yet to accept a state change or to answer a <see cref="Probe"/>. Later requests must wait, because they would run even if the
-    /// change is refused.
-    /// </summary>
+    /// <summary>Whether the master has not yet answered a change of the connection's state, or a <see cref="Probe"/>. The client's later requests must wait, because if sent now they would run even if the master refuses the change.</summary>
     public bool IsChanging => _requiredCount > 0 && IsUsable;
 
     public override bool WantsInput => !IsPaused;
@@ -54,7 +51,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
 
     private RoutedClient Client => lane.Client;
 
-    /// <summary>Whether the client's state has been sent, so that later changes must be sent too.</summary>
+    /// <summary>Whether the client's connection state has already been replayed to the master on this connection. From then on, every change of that state must be forwarded too.</summary>
     public bool IsIntroduced => State is ConnectionState.Introducing or ConnectionState.Ready;
 
     public override int OnInput(byte[] buffer, int start, int end)
@@ -84,7 +81,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         Socket?.ResumeInput();
     }
 
-    /// <summary>Tells the master whether CLIENT LIST and CLIENT KILL should treat this connection as the client's own.</summary>
+    /// <summary>Tells the master whether this connection is the one that represents the router's client in CLIENT LIST and CLIENT KILL.</summary>
     public void SetHome(bool isHome)
     {
         if (isHome == _isHome || !IsIntroduced || !IsTrusted)
@@ -102,7 +99,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         var logins = Client.State.LoginCount;
         Require(RouterRequestBuilder.Routed("WHOAMI"), frames: 1, reply =>
         {
-            // Ignore a slow master's answer if another master has accepted a newer login meanwhile.
+            // Ignore this master's answer about the client's user if the client has logged in again in the meantime, through another master.
             if (logins == Client.State.LoginCount)
             {
                 Client.State.SetUser(reply.IsNull ? null : Encoding.Latin1.GetString(reply[0].Bytes), !reply.IsNull && reply[1].Integer != 0, Loop.NowMs);
@@ -112,10 +109,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         });
     }
 
-    /// <summary>
-    /// Holds the client's next request until the master has answered a test request on this connection. The sockets of a killed master close one after the
-    /// other, so a write sent right after a lost write would be lost too.
-    /// </summary>
+    /// <summary>Checks that this connection is alive, by delaying the client's next request until the master has answered a test request. A killed master's sockets close one by one, so a write sent just after one connection broke could otherwise be lost on another.</summary>
     public void Probe()
     {
         if (IsUsable && IsTrusted && !IsChanging)

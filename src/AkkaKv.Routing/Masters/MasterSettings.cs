@@ -15,7 +15,7 @@ internal sealed record MasterSettings(
 {
     private const long Megabyte = 1024 * 1024;
 
-    /// <summary>Redis's defaults, for masters that report nothing.</summary>
+    /// <summary>Redis's default settings, which the router uses when the masters do not report theirs.</summary>
     public static MasterSettings Default { get; } = new(
         0, RequestLimits.BulkLengthDefaultMax, 1024 * Megabyte, default, new(32 * Megabyte, 8 * Megabyte, 60), HasKeyRules: false);
 

@@ -21,10 +21,7 @@ internal sealed class IndexChangeQueueEntry(RoutedClient client)
 
     private DefinitionChangeQueue Line => Loop.Common.Changes;
 
-    /// <summary>
-    /// Whether the client's request may change search index definitions now. If other clients are ahead of it in the queue, the request is checked again later,
-    /// or gets an error if the queue does not move.
-    /// </summary>
+    /// <summary>Returns whether the request may run now. Requests that change search index definitions run one at a time: while other clients are queued ahead, the request is checked again later, and fails if the queue stays stuck for too long.</summary>
     public bool TryTake(Request request)
     {
         var isFlush = request.Command.Name is "flushall" or "flushdb";
@@ -65,7 +62,7 @@ internal sealed class IndexChangeQueueEntry(RoutedClient client)
             return;
         }
 
-        // A client of another router loop must not be touched from this thread; that client notices its turn at its next tick.
+        // Wake the next client in the queue only if it belongs to this thread's event loop. A client of another loop must not be touched from here; it checks the queue itself on its next timer tick.
         if (Line.Leave(_node, Loop.NowMs) is { } next && next.Loop == Loop)
         {
             next.Review();

@@ -15,7 +15,7 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
     /// </summary>
     protected const long DisagreementMs = 1_000;
 
-    /// <summary>Minimum number of attempts, because one slow round may use up the whole retry time.</summary>
+    /// <summary>A multi-shard request is attempted at least this many times, because one slow round trip could otherwise use up the whole retry timeout.</summary>
     private const int AttemptsMin = 3;
 
     /// <summary>
@@ -29,7 +29,7 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
     /// <summary>Whether all shards have answered the current round, and the next round is due.</summary>
     public bool IsRoundOver { get; private set; } = true;
 
-    /// <summary>A shard that must be up before the sub-requests are sent, although it gets none of them; null if there is none.</summary>
+    /// <summary>A shard that must be available before this round's sub-requests are sent, even though none of them goes to it; null if there is no such shard.</summary>
     public virtual RoutedShard? AwaitedShard => null;
 
     protected RoutedClient Client => client;
@@ -44,9 +44,7 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
     /// <summary>The shard of each sub-request. Kept here because a sub-request that the router has answered itself no longer refers to its shard.</summary>
     protected List<RoutedShard> Asked { get; } = [];
 
-    /// <summary>
-    /// Replaces the request's per-shard parts with those of the next round, or of the same round after a slot map change. No part may be in flight.
-    /// </summary>
+    /// <summary>Replaces the per-shard sub-requests with those of the next round trip, or rebuilds the current ones after a slot map change. No sub-request may be in flight.</summary>
     public void ReplaceParts()
     {
         var parts = request.Details!.Parts ??= [];

@@ -22,7 +22,7 @@ internal sealed class LuaFunctionScope(LuaFunctionScope? outer, bool isVariadic)
     /// <summary>Whether the Lua function uses <c>...</c>, in which case it has no <c>arg</c> table.</summary>
     public bool UsesDots { get; set; }
 
-    /// <summary>The number of visible locals, for <see cref="Restore"/>.</summary>
+    /// <summary>The number of Lua local variables now in scope. Pass it to <see cref="Restore"/> at the end of a block to drop the block's locals.</summary>
     public int Mark => _locals.Count;
 
     /// <summary>Declares a local variable, which becomes visible with <see cref="Activate"/>.</summary>

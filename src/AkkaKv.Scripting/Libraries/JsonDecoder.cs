@@ -150,7 +150,7 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
         CreateTable(state, 0, 0);
         if (settings.MarksArrays)
         {
-            // Each array has its own metatable, so a script that changes one cannot affect other scripts.
+            // Give each decoded array its own metatable, so that a script that modifies the metatable cannot affect other scripts.
             CreateTable(state, 0, 1);
             PushBytes(state, JsonLibrary.ArrayMark);
             PushBoolean(state, 1);

@@ -6,10 +6,7 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Aggregation;
 
 /// <summary>The open cursors of FT.AGGREGATE on one server. A cursor holds finished rows, so later writes do not change what it returns.</summary>
-/// <remarks>
-/// Ids are below 2^31, as those of Redis are, because Redis.OM keeps them in 32 bits. The lowest 14 bits are a slot of this shard, by which the router finds
-/// it. The others count up from a random start, so an id from before a restart or from another node is unlikely to be that of an open cursor.
-/// </remarks>
+/// <remarks>Cursor ids are below 2^31, as in Redis, because Redis.OM stores them in 32 bits. The lowest 14 bits are one of this shard's hash slots, so that the router can find the shard. The remaining bits count up from a random start, so an id from before a restart or from another node is unlikely to match an open cursor.</remarks>
 /// <param name="randomSeed">The seed for cursor ids, which must differ between nodes and between starts.</param>
 public sealed class CursorTable(ulong randomSeed)
 {
@@ -75,15 +72,12 @@ public sealed class CursorTable(ulong randomSeed)
         Close(Find(id, indexName, user) ?? throw new SearchException("Cursor does not exist"));
     }
 
-    /// <summary>
-    /// Closes the cursors that have been idle for too long. Idle time counts from the first call after a cursor's use, so call it several
-    /// times a second.
-    /// </summary>
+    /// <summary>Closes the cursors that have been idle for too long. Call it several times a second, because a cursor's idle time only starts at the first call of this method after the cursor was last used.</summary>
     public void ExpireIdle(long nowMs)
     {
         foreach (Cursor cursor in _open.Values)
         {
-            // A clock that is set back must not keep a cursor open.
+            // Never let a cursor's idle start lie in the future, or setting the clock back would delay the cursor's expiry.
             cursor.IdleSinceMs = cursor.Readers > 0 ? null : Math.Min(cursor.IdleSinceMs ?? nowMs, nowMs);
             if (nowMs - cursor.IdleSinceMs >= cursor.Options.IdleMaxMs)
             {
@@ -101,7 +95,7 @@ public sealed class CursorTable(ulong randomSeed)
         }
     }
 
-    /// <summary>Writes the first batch. The cursor is opened in the last step, so a query that is given up leaves none behind.</summary>
+    /// <summary>Writes the first batch of rows, and opens a cursor if more remain. The cursor is opened only at the very end, so an abandoned query leaves no cursor behind.</summary>
     internal IEnumerable<WorkStep> Open(AggregateResult result, CursorOptions options, QueryScope scope)
     {
         ReplyWriter reply = scope.Reply;

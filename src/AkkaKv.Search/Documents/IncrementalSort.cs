@@ -5,10 +5,10 @@ namespace AkkaKv.Search.Documents;
 /// <summary>A stable merge sort that can stop after any comparison.</summary>
 internal static class IncrementalSort
 {
-    /// <summary>Sorts <paramref name="items"/>, which nothing else may use until the last step.</summary>
+    /// <summary>Sorts <paramref name="items"/> incrementally as the returned iterator is advanced. Nothing else may use the list until the iterator has finished.</summary>
     /// <param name="items">The list to sort in place.</param>
     /// <param name="compare">The comparison. When it compares long values, it adds their bytes to <paramref name="meter"/>.</param>
-    /// <param name="meter">The work meter that ends each step; null to create one.</param>
+    /// <param name="meter">Counts the work done and decides when the sort yields; if null, a new meter is used.</param>
     public static IEnumerable<WorkStep> Sort<T>(List<T> items, Comparison<T> compare, QueryWorkMeter? meter = null)
     {
         meter ??= new QueryWorkMeter();
@@ -29,7 +29,7 @@ internal static class IncrementalSort
                     }
                 }
 
-                // When the first run is used up, the rest of the second is already in position.
+                // Merge the two sorted runs. Stop when the first is exhausted, because the rest of the second is then already in place.
                 for (int left = 0, right = middle, target = (int)start; left < firstRun.Count; target++)
                 {
                     items[target] = right < end && compare(items[right], firstRun[left]) < 0 ? items[right++] : firstRun[left++];

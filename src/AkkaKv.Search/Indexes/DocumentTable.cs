@@ -9,7 +9,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>The documents of an index, by ids from 0.</summary>
+/// <summary>The table of a search index's documents, addressed by integer ids that start at 0.</summary>
 /// <remarks>
 /// A document that is removed while queries run is "retired": it keeps its key and id until those queries have ended, and gets the same id if its key is
 /// indexed again. Retired documents form a linked list through their table rows, so removal allocates nothing. They are freed in batches; a batch waits for the
@@ -52,7 +52,7 @@ public sealed unsafe class DocumentTable
     /// <summary>Whether a document is still indexed, has not expired, and is in one of the hash slots that the query searches.</summary>
     public bool IsVisible(int document, QueryScope scope) => VisibleRecordOf(document, scope).Exists;
 
-    /// <summary>The first value of any NUMERIC field. False if the document has none, or the hash field has expired.</summary>
+    /// <summary>Gets a document's first value for a NUMERIC field, sortable or not. Returns false if the document has no value for it, or the hash field has expired.</summary>
     public bool TryGetNumber(int document, FieldDefinition field, long nowMs, out double number)
     {
         DocumentRecord record = RecordOf(document);
@@ -61,19 +61,17 @@ public sealed unsafe class DocumentTable
         return !numbers.IsEmpty && !record.HasExpired(field.Number, nowMs);
     }
 
-    /// <summary>
-    /// The first value of a SORTABLE field of type TEXT, TAG or GEO, in lower case unless it is UNF or CASESENSITIVE. Valid until the next step.
-    /// </summary>
+    /// <summary>Gets a document's first value for a SORTABLE field of type TEXT, TAG or GEO, in lower case unless the field is UNF or CASESENSITIVE. The text is valid only until the query next yields.</summary>
     public bool TryGetSortText(int document, FieldDefinition field, long nowMs, out ReadOnlySpan<byte> text)
     {
         DocumentRecord record = RecordOf(document);
         return record.TryGet(field.Number, IndexedFieldDataKind.SortText, out text) && !record.HasExpired(field.Number, nowMs);
     }
 
-    /// <summary>The document id of a key, even if the document is retired; -1 if there is none.</summary>
+    /// <summary>Returns a key's document id, or -1 if it has none. It also finds a removed document whose id is still kept for running queries.</summary>
     internal int Find(ReadOnlySpan<byte> key) => _rows.Find(key);
 
-    /// <summary>The first id in use from <paramref name="document"/> on, or -1.</summary>
+    /// <summary>Returns the lowest document id in use that is at least <paramref name="document"/>, or -1 if there is none.</summary>
     internal int Next(int document) => _rows.Ids.Next(document);
 
     internal DocumentRecord RecordOf(int document) => _rows.Ids[document] == null ? default : _rows[document].Record;
@@ -93,10 +91,10 @@ public sealed unsafe class DocumentTable
     /// <summary>Whether a document, which must exist, is a hash with a field that expires. That field need not be in the schema.</summary>
     internal bool HasExpiringFields(int document) => _rows[document].HasExpiringFields;
 
-    /// <summary>Gives an id to a key that has none. <see cref="Set"/> or <see cref="Remove"/> must follow.</summary>
+    /// <summary>Assigns a document id to a key that does not have one yet. The caller must then call <see cref="Set"/> or <see cref="Remove"/> for that id.</summary>
     internal int Add(ReadOnlySpan<byte> key) => _rows.Add(key);
 
-    /// <summary>Stores a document's new record. The caller frees the former record.</summary>
+    /// <summary>Stores a document's new indexed field data. The caller must free the previous data.</summary>
     internal void Set(int document, DocumentRecord record, long expireAtMs, bool hasExpiringFields)
     {
         ref DocumentTableRow row = ref _rows[document];
@@ -105,7 +103,7 @@ public sealed unsafe class DocumentTable
         (row.Record, row.ExpireAtMs, row.HasExpiringFields, row.Version) = (record, expireAtMs, hasExpiringFields, ++_lastVersion);
     }
 
-    /// <summary>Removes a document from the table. The caller frees its record.</summary>
+    /// <summary>Removes a document from the table. The caller must free the document's indexed field data (its <c>DocumentRecord</c>).</summary>
     internal void Remove(int document)
     {
         Set(document, default, Database.NoExpiry, hasExpiringFields: false);
@@ -210,13 +208,10 @@ public sealed unsafe class DocumentTable
     {
         None,
 
-        /// <summary>The document id is in a batch that waits to be freed. Its key may have been indexed again since.</summary>
+        /// <summary>The id of a removed document is queued to be freed once the running queries have ended. The document's key may have been indexed again in the meantime.</summary>
         Waiting,
 
-        /// <summary>
-        /// The id of a removed document already waits to be freed, but its key was indexed and removed again since, so queries that began later may also refer
-        /// to the id.
-        /// </summary>
+        /// <summary>The id of a removed document was already queued to be freed when its key was indexed and removed once more. Queries that started after the first removal may therefore still refer to the id.</summary>
         Repeated,
     }
 

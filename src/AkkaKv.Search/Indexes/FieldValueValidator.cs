@@ -12,15 +12,12 @@ namespace AkkaKv.Search.Indexes;
 /// </summary>
 internal sealed class FieldValueValidator(DocumentValues values)
 {
-    /// <summary>
-    /// The most bytes that one document may contribute to an index, because a write indexes it synchronously. A string counts
-    /// <see cref="TermCollector.ValueGap"/> more than its length, which keeps positions below <see cref="TermOccurrence.PositionMax"/>.
-    /// </summary>
+    /// <summary>The maximum number of bytes that one document may add to a search index; the limit exists because a write indexes the document synchronously. Each string is charged an extra <see cref="TermCollector.ValueGap"/> bytes, which keeps word positions below <see cref="TermOccurrence.PositionMax"/>.</summary>
     public const int BytesMax = 32_000_000;
 
     private const int PointLengthMax = 128;
 
-    // The buffer for a failure's reason, large enough for two of the largest doubles written in full.
+    // The buffer for the message that explains why a value cannot be indexed. It is large enough for two of the largest doubles with all their digits.
     private readonly byte[] _reason = new byte[2 * IndexingFailures.TextLengthMax];
     private int _reasonLength;
     private long _bytes;

@@ -14,7 +14,7 @@ internal sealed class Scoring(Scorer scorer, TextStatistics statistics)
 
     public Scorer Scorer => scorer;
 
-    /// <summary>Whether the score falls with the distance between the words.</summary>
+    /// <summary>Whether this scorer gives a document a lower score the further apart the matched words are in it.</summary>
     public bool UsesDistance => scorer is Scorer.Bm25 or Scorer.TfIdf or Scorer.TfIdfDocNorm;
 
     private bool IsOkapi => scorer is Scorer.Bm25Std or Scorer.Bm25StdTanh;
@@ -26,12 +26,12 @@ internal sealed class Scoring(Scorer scorer, TextStatistics statistics)
         return IsOkapi ? Math.Log(1f + ((all - count + 0.5f) / (count + 0.5f))) : Math.ILogB(1 + ((all + 1.0) / count));
     }
 
-    /// <summary>The score of a term that occurs <paramref name="frequency"/> times. <c>*</c> counts as a term with a rarity and a frequency of 1.</summary>
+    /// <summary>The relevance score of a search term that occurs <paramref name="frequency"/> times in a document. The wildcard query <c>*</c> is scored as a term whose inverse document frequency and frequency are both 1.</summary>
     public double OfTerm(double weight, double rarity, double frequency, DocumentRecord record)
     {
         double average = statistics.AverageLength;
 
-        // Without any text, every document has the average length.
+        // If the index contains no text, the average document length is 0; treat every document as being of average length.
         double relativeLength = average > 0 ? B * record.Summary.Length / average : B;
         return scorer switch
         {
@@ -42,7 +42,7 @@ internal sealed class Scoring(Scorer scorer, TextStatistics statistics)
         };
     }
 
-    /// <summary>The score of a condition on a number, a point or a vector.</summary>
+    /// <summary>The relevance score that a matching numeric, geo or vector condition contributes to a document.</summary>
     public double OfValue(double weight, DocumentRecord record) => IsOkapi ? 0 : OfTerm(weight, 1, 1, record);
 
     /// <summary>Combines the score of one more matching OR alternative with the score so far.</summary>

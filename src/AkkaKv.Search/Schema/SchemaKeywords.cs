@@ -1,6 +1,6 @@
 namespace AkkaKv.Search.Schema;
 
-/// <summary>The words by which FT.CREATE and FT.INFO call the parts of a definition.</summary>
+/// <summary>The keywords that FT.CREATE and FT.INFO use for the parts of an index definition.</summary>
 internal static class SchemaKeywords
 {
     /// <summary>The keywords of the vector component types, indexed by <see cref="VectorType"/>.</summary>

@@ -6,10 +6,7 @@ namespace AkkaKv.Sentinel;
 /// A master's side of its lease: renews it in time, counts the sentinels' grants, and knows until when a majority's grants are valid. Any two majorities share
 /// a sentinel, which grants to one node at a time, so two masters never hold a lease at once.
 /// </summary>
-/// <remarks>
-/// A grant counts from the time of the request, and for a tenth less than the granted length. So it expires at the master first, as long as no clock rate is
-/// off by more than 5 %. Times are monotonic milliseconds of the master.
-/// </remarks>
+/// <remarks>The master measures each lease grant from the time it sent the request, and shortens it by 10 %. The grant therefore expires on the master before it does on the sentinel, as long as no clock runs more than 5 % fast or slow. All times are milliseconds of the master's monotonic clock.</remarks>
 /// <param name="masterName">The name under which the sentinels watch the master.</param>
 /// <param name="runId">The run id of the master's process.</param>
 /// <param name="term">Counts how often the process became a master. Each term has its own lease; earlier grants are void.</param>
@@ -39,19 +36,13 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     /// <summary>The time until which the lease allows writes; in the past while the master has no lease.</summary>
     public long HeldUntil { get; private set; } = long.MinValue;
 
-    /// <summary>
-    /// The time from which a master without a lease refuses writes instead of delaying them. A lease request must have gone unanswered first, so a process that
-    /// was paused asks before it refuses.
-    /// </summary>
+    /// <summary>The time from which a master without a lease refuses writes instead of delaying them. The countdown starts only when a lease request is sent, so a process that resumes after a pause asks for the lease before it refuses any write.</summary>
     public long RefusesFrom { get; private set; } = long.MaxValue;
 
-    /// <summary>This master's epoch while it has a lease; see <see cref="MasterEpoch"/>. 0: there is no quorum.</summary>
+    /// <summary>The epoch under which this master holds its lease; see <see cref="MasterEpoch"/>. It is 0 if the shard does not use quorum writes.</summary>
     public long Epoch { get; private set; } = epoch;
 
-    /// <summary>
-    /// The oldest slot map version with which the master may serve. Once a majority of the sentinels has accepted a map, every later majority of lease grants
-    /// reports its version. A map that only a minority has accepted may be dropped, and later grants then stop reporting it.
-    /// </summary>
+    /// <summary>The minimum slot map version that the master must know before it may serve, as reported in the sentinels' lease grants. Once a majority of the sentinels has accepted a map, every later majority of grants reports its version. The minimum can drop again if only a minority accepted a map that was then abandoned.</summary>
     public long SlotMap { get; private set; }
 
     /// <summary>
@@ -68,10 +59,10 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     /// <summary>Whether a majority of the sentinels has persisted that the shard's quorum has started to acknowledge writes.</summary>
     public bool IsEstablished(long now) => _grants.Count > 0 && CountEstablished(now) >= _grants.Values.Max(grant => grant.Needed);
 
-    /// <summary>The number of sentinels whose grant is still valid.</summary>
+    /// <summary>The number of sentinels whose lease grant to this master has not expired.</summary>
     public int CountGrants(long now) => _grants.Values.Count(grant => grant.Until > now);
 
-    /// <summary>When <see cref="Ask"/> is due.</summary>
+    /// <summary>The time at which <see cref="Ask"/> should next be called to send a lease request.</summary>
     public long NextDeadline => _askAt;
 
     /// <summary>Makes the next lease request due at once, because a new sentinel was found.</summary>
@@ -96,7 +87,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
             RefusesFrom = now + (HeldUntil == long.MinValue ? FirstWriteWaitMs : WriteWaitMs);
         }
 
-        // Align lease renewals to the shared timer period. Counted from now, they would drift off it when they are as frequent as retries.
+        // Align lease renewals to the shared timer period. If the next request were simply scheduled relative to now, renewals would drift off that period whenever the renewal interval equals the retry interval.
         _askAt = now < HeldUntil ? AlignedPeriod.After(now, RetryMs) : now + RetryMs;
         return new LeaseRequest(masterName, runId, term, now, address, IsDirect) { Epoch = Epoch, Establishes = Establishes };
     }
@@ -131,8 +122,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         var end = MajorityExpiry(now);
         if (SlotMap > 0 && now >= HeldUntil && end > now)
         {
-            // Until this first majority of lease grants, another master may have held the lease and changed the slot map, so some grants may report an outdated
-            // map version. A majority must therefore grant the lease once more.
+            // A majority has just granted the lease, but another master may have held it until now and changed the slot map, so some grants may report an outdated map version. Ask again, and use the lease only after a majority has granted it a second time.
             if (_confirmedFrom is null)
             {
                 _confirmedFrom = _askAt = now + 1;
@@ -152,10 +142,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         _askAt = Math.Max(_askAt, Math.Min(AlignedPeriod.After(grant.AskedAt, Math.Max(1, grant.LengthMs / 4)), HeldUntil));
     }
 
-    /// <summary>
-    /// Requests a higher epoch, because another master has had this epoch or a later one. Not needed while this master holds the lease: the other master then
-    /// had no majority.
-    /// </summary>
+    /// <summary>Makes this master ask the sentinels for a higher epoch, because another master has already used its epoch or a later one. Does nothing while this master holds the lease, since the other master then cannot have had a majority.</summary>
     private void ClaimHigherEpoch(long taken, long now)
     {
         if (Epoch == 0 || taken < Epoch || now < HeldUntil)
@@ -164,8 +151,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         }
 
         Epoch = taken + 1;
-        // No write is committed in the new epoch yet. Telling the sentinels that the quorum holds acknowledged writes would undo a user's recent acceptance of
-        // a data loss.
+        // Stop telling the sentinels that the quorum holds acknowledged writes, because none is committed in the new epoch yet. The claim would undo an operator's recent acceptance of data loss.
         Establishes = false;
         _grants.Clear();
         _askAt = now;
@@ -173,7 +159,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
 
     private int CountEstablished(long now) => _grants.Values.Count(grant => grant.IsEstablished && grant.Until > now);
 
-    /// <summary>The time at which fewer than a majority of the grants remain valid.</summary>
+    /// <summary>The time at which the lease expires, which is when fewer than a majority of the sentinels' grants are still valid.</summary>
     private long MajorityExpiry(long now, long askedFrom = long.MinValue)
     {
         var alive = _grants.Values.Where(grant => grant.Until > now && grant.AskedAt >= askedFrom).ToList();

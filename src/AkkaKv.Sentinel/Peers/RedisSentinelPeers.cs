@@ -40,7 +40,7 @@ internal sealed class RedisSentinelPeers(MonitorState monitor, PeerTracker peers
         }
     }
 
-    /// <summary>Maintains the connections, and sends hellos and queries. Call at the end of every step.</summary>
+    /// <summary>Maintains the connections used to talk to Redis Sentinel peers, and sends any hello messages and queries that are due. Call it each time the master's monitor has handled an input.</summary>
     public void Maintain()
     {
         if (!monitor.Voters.HasRedisSentinels)
@@ -80,7 +80,7 @@ internal sealed class RedisSentinelPeers(MonitorState monitor, PeerTracker peers
         Find(number)?.Link.Failed();
     }
 
-    /// <summary>Handles a reply on one of this class's links; a PONG is a sign of life. Returns false for any other link.</summary>
+    /// <summary>Handles a reply on a connection used to talk to Redis Sentinel peers; a PONG shows that the peer is alive. Returns false if the reply arrived on any other connection.</summary>
     public bool Answered(ReplyArrived reply)
     {
         if (Find(reply.Link) is not { } sentinel)
@@ -204,7 +204,7 @@ internal sealed class RedisSentinelPeers(MonitorState monitor, PeerTracker peers
                 _listening.Remove(address);
                 continue;
             }
-            // This sentinel's own hello comes back every two seconds, so a silent connection is broken.
+            // This sentinel receives its own hello message on the subscription every two seconds, so a connection that stays silent must be broken.
             if (link.IsUp && monitor.Now - link.HeardAt > 3 * PeerSentinel.RedisHelloPeriodMs)
             {
                 link.Close();

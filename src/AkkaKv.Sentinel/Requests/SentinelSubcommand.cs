@@ -26,7 +26,7 @@ public enum SentinelCommandTarget
 public sealed record SentinelSubcommand(
     string Name, int Arity, SentinelCommandTarget Target, string Since, string? Syntax, params string[] Summary)
 {
-    /// <summary>All SENTINEL subcommands, in the order of HELP. Aliases and their second forms have no syntax of their own.</summary>
+    /// <summary>All SENTINEL subcommands, in the order in which SENTINEL HELP lists them. An entry that is only an alias or another form of a subcommand has no syntax text.</summary>
     public static IReadOnlyList<SentinelSubcommand> All { get; } =
     [
         new("accept-data-loss", 3, SentinelCommandTarget.Master, "AkkaKv", "ACCEPT-DATA-LOSS <master-name>",
@@ -119,7 +119,7 @@ public sealed record SentinelSubcommand(
     /// <summary>Whether a request has as many arguments (SENTINEL included) as it needs.</summary>
     public bool Accepts(SentinelArguments request) => Arity >= 0 ? request.Count == Arity || HasLastWord(request) : request.Count >= -Arity;
 
-    /// <summary>Whether <see cref="LastWord"/> was given.</summary>
+    /// <summary>Whether the request ends with the subcommand's optional final keyword (<see cref="LastWord"/>).</summary>
     public bool HasLastWord(SentinelArguments request) =>
         LastWord is not null && request.Count == Arity + 1 && request[Arity].Equals(LastWord, StringComparison.OrdinalIgnoreCase);
 }

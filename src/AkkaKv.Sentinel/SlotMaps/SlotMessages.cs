@@ -3,11 +3,11 @@ using AkkaKv.Slots;
 namespace AkkaKv.Sentinel;
 
 /// <summary>A Paxos ballot: identifies one sentinel's attempt to choose a slot map. The higher ballot wins.</summary>
-/// <param name="Number">Higher than any ballot number that the sentinel has seen.</param>
+/// <param name="Number">The ballot number. A proposing sentinel picks one that is higher than any it has seen.</param>
 /// <param name="Proposer">The proposing sentinel's id, so that no two sentinels have the same ballot.</param>
 public readonly record struct Ballot(long Number, string Proposer) : IComparable<Ballot>
 {
-    /// <summary>The same proposer's next ballot.</summary>
+    /// <summary>Returns the same proposer's next Paxos ballot, whose number is one higher.</summary>
     public Ballot Following() => this with { Number = Number + 1 };
 
     /// <summary>The ballot that is lower than all real ballots.</summary>
@@ -40,7 +40,7 @@ public sealed record SlotBallotPromised(string SenderId, Ballot Ballot, Ballot A
 /// <summary>Paxos accept request: asks the voters to accept a map.</summary>
 public sealed record SlotMapProposed(string SenderId, Ballot Ballot, SlotMap Map) : SlotMessage(SenderId);
 
-/// <summary>The sender has accepted and persisted the proposed map.</summary>
+/// <summary>The reply to a Paxos accept request: the sending sentinel has accepted and persisted the proposed slot map.</summary>
 public sealed record SlotMapAccepted(string SenderId, Ballot Ballot) : SlotMessage(SenderId)
 {
     /// <summary>Whether the sender has also promised the proposer's next ballot, which then needs no prepare round.</summary>
@@ -56,7 +56,7 @@ public sealed record SlotMapChosen(string SenderId, Ballot Ballot, SlotMap Map) 
 /// <summary>Something the host has to do for a <see cref="SlotMapConsensus"/>, strictly in order.</summary>
 public abstract record SlotConsensusEffect;
 
-/// <summary>Persist this state. No later message may be sent before it is durable.</summary>
+/// <summary>Tells the host to persist the sentinel's Paxos state for the slot map. No later message may be sent until the state is durable.</summary>
 public sealed record PersistSlotState(SlotConsensusState Memory) : SlotConsensusEffect;
 
 /// <summary>Send a slot map consensus message to one sentinel, or to all others.</summary>

@@ -80,7 +80,7 @@ internal sealed class NodeDrain(AdminSession session)
         session.Say($"{master.Address} is a replica now. It can be stopped.");
     }
 
-    /// <summary>The replica with the smallest priority above 0, as the sentinels would choose.</summary>
+    /// <summary>Chooses the replica to promote as the sentinels would: the one with the lowest <c>replica-priority</c> above 0.</summary>
     private async Task<HostPort?> ChooseAsync(List<ListedNode> replicas)
     {
         (HostPort? Address, long Priority) best = (null, long.MaxValue);

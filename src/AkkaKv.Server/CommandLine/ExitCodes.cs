@@ -12,6 +12,6 @@ internal static class ExitCodes
     /// <summary>The command line or the configuration is wrong; nothing was started.</summary>
     public const int WrongConfiguration = 2;
 
-    /// <summary>A signal has ended a job before it was done. Shells use the same number for Ctrl-C.</summary>
+    /// <summary>The exit code of a job that a signal interrupted before it finished. Shells use the same code for Ctrl-C.</summary>
     public const int Interrupted = 130;
 }

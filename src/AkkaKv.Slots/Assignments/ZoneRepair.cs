@@ -11,16 +11,13 @@ internal sealed class ZoneRepair(NodeRoster roster, ShardAssignmentTimeouts time
     /// <summary>How long all shards must have been healthy before a zone repair step begins.</summary>
     private const long CalmMs = 5_000;
 
-    /// <summary>The longer wait before a shard lends a replica, because more nodes may be about to start, or another node about to restart.</summary>
+    /// <summary>How long the cluster must have been stable before zone repair takes a replica from one shard for another. It is longer than the usual wait, because more nodes may be about to start or restart.</summary>
     private const long CalmBeforeLendingMs = 30_000;
 
-    /// <summary>A zone repair step that takes longer than this is suspended for the same time, so that its node can be assigned where it is needed.</summary>
+    /// <summary>The time limit for one step of spreading replicas over zones. A step that exceeds it is suspended for equally long, so that the node it had reserved can be assigned elsewhere.</summary>
     private const long StepMaxMs = 30 * 60_000;
 
-    /// <summary>
-    /// The delay before a zone repair instruction is resent doubles each time, up to this many times, because a sentinel with a different view may be undoing
-    /// it.
-    /// </summary>
+    /// <summary>The maximum number of times that the delay before resending a zone repair instruction doubles. The delay grows because another sentinel, which sees the cluster differently, may keep undoing the instruction.</summary>
     private const int DoublingsMax = 10;
 
     private readonly ZoneLayoutReader _survey = new(roster, times, effects);
@@ -35,20 +32,20 @@ internal sealed class ZoneRepair(NodeRoster roster, ShardAssignmentTimeouts time
 
     private enum ZoneRepairStage
     {
-        /// <summary>The node that the zone repair moves first leaves its old shard, which does not need it.</summary>
+        /// <summary>The first stage of moving a node for zone repair: the node leaves its old shard, which does not need it.</summary>
         Release,
 
-        /// <summary>The incoming node becomes a replica in its new shard.</summary>
+        /// <summary>The stage of a zone repair in which the node being moved becomes a replica in its new shard.</summary>
         Join,
 
-        /// <summary>The node that the zone repair moves has copied the data, and is being added to its new shard's members.</summary>
+        /// <summary>The node being moved to repair zone placement has copied its new shard's data, and is being added to that shard's quorum.</summary>
         Switch,
     }
 
     /// <summary>Whether zone repair steps may begin. A step that is already running when repair is turned off is finished.</summary>
     public bool IsOn { get; set; } = true;
 
-    /// <summary>The shard to which the current zone repair step moves a free node; null if the step does not use that node.</summary>
+    /// <summary>If zone repair is currently adding this unassigned node to a shard, returns that shard's name; otherwise null.</summary>
     public string? DestinationOf(ShardNode node) => _active?.Incoming?.Node == node ? _active.ShardName : null;
 
     /// <summary>Whether a shard that lacks a member is about to get one.</summary>

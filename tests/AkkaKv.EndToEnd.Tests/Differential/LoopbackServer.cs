@@ -5,7 +5,7 @@ using AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>A real server on a loopback port, as sessions use it.</summary>
+/// <summary>Connects differential test sessions to a real server on a loopback port.</summary>
 internal sealed class LoopbackServer(int port, TimeSpan patience) : ISessionServer
 {
     private const int PollUs = 1000;

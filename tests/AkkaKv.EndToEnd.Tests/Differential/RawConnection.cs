@@ -23,7 +23,7 @@ internal sealed class RawConnection : IDisposable
         _socket.Connect(IPAddress.Loopback, port);
     }
 
-    /// <summary>Sends all requests, some at a time, and returns the reply to each.</summary>
+    /// <summary>Sends the requests in pipelined batches, and returns their replies in order.</summary>
     public List<byte[]> Execute(IReadOnlyList<Request> requests)
     {
         List<byte[]> replies = new(requests.Count);

@@ -11,7 +11,7 @@ public sealed class VectorSetDifferentialTests
 {
     private const int Dimensions = 12;
 
-    /// <summary>The allowed difference between compared numbers: one step of a quantised vector component.</summary>
+    /// <summary>The tolerance for comparing numbers in the two servers' replies. It is about the precision lost by quantising a vector component.</summary>
     private const double Tolerance = 0.01;
 
     private static readonly (string Key, string Before, string After)[] Sets =
@@ -127,7 +127,7 @@ public sealed class VectorSetDifferentialTests
     {
         var (key, before, after) = Sets[random.Next(Sets.Length)];
 
-        // Never combine SETATTR and CAS: Redis does not count the attributes that come with CAS.
+        // Never send VADD with both SETATTR and CAS, because Redis then omits the element from its count of attributes.
         string[] options = random.Next(2) == 0 ? ["SETATTR", Attributes(random)] : Words(random.Next(4) == 0 ? "CAS EF 50" : "");
         return random.Next(6) switch
         {
@@ -158,7 +158,7 @@ public sealed class VectorSetDifferentialTests
         };
     }
 
-    /// <summary>Makes a mistake in a request, but never one that turns it into a valid request with a random reply.</summary>
+    /// <summary>Corrupts a request by appending or substituting a bad argument, but never so that it becomes a valid request with a random reply.</summary>
     private static string[] Spoil(string[] request, Random random)
     {
         var mistake = Mistakes[random.Next(Mistakes.Length)];
@@ -185,7 +185,7 @@ public sealed class VectorSetDifferentialTests
         }
     }
 
-    /// <summary>COMMAND INFO without the ACL categories, which Redis does not give these commands.</summary>
+    /// <summary>Returns COMMAND INFO for the vector set commands, without the ACL categories, because Redis assigns them none.</summary>
     private static string[] Descriptions(RawConnection connection, string[] names)
     {
         const int Categories = 6;

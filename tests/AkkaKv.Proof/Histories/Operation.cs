@@ -15,7 +15,7 @@ public enum OperationKind
     /// <summary>GET; the result is the value, null if there was none.</summary>
     Read,
 
-    /// <summary>DEL of a key that is written once.</summary>
+    /// <summary>A DEL of the operation's key.</summary>
     Delete,
 
     /// <summary>LPOP; the result is the element, null if there was none.</summary>

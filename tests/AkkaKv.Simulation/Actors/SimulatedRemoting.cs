@@ -18,7 +18,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
     private readonly Dictionary<(Address, string, SimulatedMember?), RemoteRef> _remotes = [];
     private readonly Queue<Action> _inbox = new();
 
-    /// <summary>For each running system, the bytes that were sent to it and are neither delivered nor lost.</summary>
+    /// <summary>For each running remote actor system, the number of bytes sent to it that are still in flight.</summary>
     public IEnumerable<(string Host, long Bytes)> Backlogs =>
         _associations.Values.Where(association => association.Target.IsAlive).Select(association => (association.Target.Host, association.BacklogBytes));
 
@@ -29,10 +29,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
     /// <summary>Creates a reference to an actor in another actor system.</summary>
     /// <param name="address">The address of the remote actor system.</param>
     /// <param name="path">The actor's path below <c>/user</c>.</param>
-    /// <param name="only">
-    /// The only actor system instance that may receive the messages, as for a reply to a sender. If null, a message goes to whichever system has the address
-    /// when it is sent.
-    /// </param>
+    /// <param name="only">If set, messages are delivered only to this incarnation of the remote actor system, as replies to a sender are. If null, each message goes to whichever system has the address when it is sent.</param>
     public IActorRef Remote(Address address, string path, SimulatedMember? only = null) =>
         _remotes.TryGetValue((address, path, only), out var known) ? known
         : _remotes[(address, path, only)] = new RemoteRef(
@@ -65,7 +62,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
             () => target.Remoting.Local(path).Tell(unpack(target), senderPath is null ? null : target.Remoting.Remote(self.SelfAddress, senderPath, self)));
     }
 
-    /// <summary>The inbox preserves message order, because a paused process resumes its events in random order.</summary>
+    /// <summary>Delivers a remote message through a FIFO inbox. The inbox is needed to keep messages in order, because a paused simulated process handles its pending events in random order when it resumes.</summary>
     private void Receive(Action deliver)
     {
         _inbox.Enqueue(deliver);
@@ -97,7 +94,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
         protected override void TellInternal(object message, IActorRef sender) => send(message, sender);
     }
 
-    /// <summary>The messages on their way to one other actor system.</summary>
+    /// <summary>A simulated one-way connection to another actor system, which queues the messages in flight.</summary>
     private sealed class SimulatedAssociation(NetworkFabric fabric, SimulatedMember source, SimulatedMember target)
     {
         private readonly Queue<(int Length, Action Deliver, long ArrivesUs)> _messages = new();
@@ -140,7 +137,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
 
             while (_messages.TryPeek(out var next) && next.ArrivesUs <= nowUs)
             {
-                // Each timeout dropped the connection together with its queued messages.
+                // While the link was broken, each connection timeout would have discarded the messages queued until then. Deliver only those queued after the last timeout.
                 _messages.Dequeue();
                 if (target.IsAlive && (waitedUs < LinkTimeoutUs || nowUs - next.ArrivesUs < waitedUs % LinkTimeoutUs))
                 {

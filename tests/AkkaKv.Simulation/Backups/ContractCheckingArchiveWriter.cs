@@ -17,7 +17,7 @@ internal sealed class ContractCheckingArchiveWriter : IArchiveWriter
 
     public bool IsFull { get; set; }
 
-    /// <summary>While set, writes of base snapshots to the archive block.</summary>
+    /// <summary>While true, any write of a base snapshot to this archive hangs.</summary>
     public bool IsStalled { get; set; }
 
     public IBaseSnapshotWriter BeginBase(string shard, string replicationId, long offset)

@@ -10,7 +10,7 @@ internal sealed class Host
 {
     private const long RestartDelayMs = 1_000;
 
-    /// <summary>The number of simulated kernels. With five, about half of the masters share a kernel with one of three sentinels.</summary>
+    /// <summary>The number of simulated OS kernels that the hosts are spread over. With five, about half of the masters share a kernel with one of the three sentinels.</summary>
     private const int Kernels = 5;
 
     private readonly ClusterSimulation _world;
@@ -119,7 +119,7 @@ internal sealed class Host
         (Disks, FailedStarts) = (Disks + 1, 0);
     }
 
-    /// <summary>The operator has repaired what kept the process from starting.</summary>
+    /// <summary>Clears the host's record of failed starts, after the simulated operator has fixed their cause.</summary>
     public void NoteRepair() => (StartError, FailedStarts) = ("", 0);
 
     /// <summary>Sends SIGTERM to the host's process.</summary>

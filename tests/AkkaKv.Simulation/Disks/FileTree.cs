@@ -2,7 +2,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Disks;
 
-/// <summary>A name in a directory of the simulated disk, whether or not a file has that name.</summary>
+/// <summary>A directory of the simulated disk and a name within it. A file with that name need not exist.</summary>
 internal readonly record struct DirectoryEntry(DirectoryInode Directory, string Name)
 {
     public Inode? Inode => Directory.Entries.GetValueOrDefault(Name);

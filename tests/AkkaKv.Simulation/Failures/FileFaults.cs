@@ -16,7 +16,7 @@ internal static class FileFaults
         new("restore-one-node", BackupRestore.RestoreOneNode) { Fits = BackupRestore.Fits },
     ];
 
-    /// <summary>Whether a path is a file with keys, other than the copies that a node has put aside.</summary>
+    /// <summary>Whether a path is one of a node's live RDB or append-only files, as opposed to an old copy that the node has set aside.</summary>
     public static bool IsDataFile(string path) =>
         (path.EndsWith("/dump.rdb", StringComparison.Ordinal) || path.Contains("/appendonlydir/", StringComparison.Ordinal))
         && !path.Contains("/kept/", StringComparison.Ordinal) && !path.Contains("/former", StringComparison.Ordinal);
@@ -30,15 +30,12 @@ internal static class FileFaults
 
         scene.World.Trace.Note(host.Name, $"has a flipped bit in {path} at offset {offset}");
 
-        // A flipped bit in an annotation of the append-only file may change no data.
+        // Do not count the file as damaged if the flipped bit may be in an annotation of the append-only file (a line that starts with #), because the data may then be unchanged.
         var before = host.Disk.Mount().ReadAllBytes(path).AsSpan(0, (int)offset);
         return before[(before.LastIndexOf((byte)'\n') + 1)..] is [] or [(byte)'#', ..] ? null : path;
     });
 
-    /// <summary>
-    /// Zeroes the end of a data file. After a reboot such zeros would look like an interrupted write, so the node must have served since the last reboot, and
-    /// the zeros do not outlast the next.
-    /// </summary>
+    /// <summary>Overwrites the end of a node's append-only file with zeros. After a reboot, such zeros would look like an interrupted write. The fault therefore applies only to a node that has served since its last reboot, and the zeros are gone after the next reboot.</summary>
     private static bool ZeroEnd(FaultContext scene, Host host) => IsSound(scene, host) && Damage(scene, host, () =>
     {
         var path = host.Disk.ZeroEnd(path => IsDataFile(path) && path.EndsWith(".incr.aof", StringComparison.Ordinal), scene.Random.Pick(16, 512, 4_096));
@@ -79,7 +76,7 @@ internal static class FileFaults
         return disk.FileExists(manifest) ? [.. AofManifest.Parse(disk.ReadAllBytes(manifest)).Loaded.Select(file => $"{directory}/{file.Name}")] : [];
     }
 
-    /// <summary>A volume is restored from a snapshot, and the operator deletes <c>quorum.json</c> as the manual says.</summary>
+    /// <summary>Simulates restoring a node's disk from an older volume snapshot, after which the operator deletes <c>quorum.json</c> as the manual instructs.</summary>
     private static bool GoBackToCopy(FaultContext scene, Host host)
     {
         if (!host.HasData || host.HasSentinel)

@@ -61,7 +61,7 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
         World.Logged += (_, line) => isMet |= line.StartsWith($"+slave slave {stray.Plan.DataAddress}", StringComparison.Ordinal)
             && line.Contains("@ shard2", StringComparison.Ordinal);
 
-        // While the stray node's own shard has no master, no sentinel corrects that node.
+        // Kill the other nodes of the replica's own shard first. While that shard has no master, no sentinel points the replica back to it.
         Kill([.. World.Monitoring.ShardOf(stray).Except([stray])]);
         Assert.Equal("OK", Ask(stray, "REPLICAOF", followed.Address, $"{Topology.DataPort}"));
         Kill([.. World.Monitoring.ShardOf(followed).Except([followed, MasterOf("shard2")])]);
@@ -109,7 +109,7 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
 
         AwaitLog(master, "ACCEPT-DATA-LOSS shard1 to continue");
 
-        // The sentinels want the spare to replace the absent member, but a master that does not serve cannot change its members.
+        // The sentinels assign the spare to replace the dead replica, but the master cannot change its quorum's members while it is not serving.
         spare.IsWanted = true;
         spare.Start();
         AwaitLog(Sentinel, $"{spare.Plan.DataAddress} are assigned to shard1");

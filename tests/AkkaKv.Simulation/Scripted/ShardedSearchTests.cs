@@ -111,7 +111,7 @@ public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTest(
     {
         AwaitReply("OK", source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", firstSlot, lastSlot, "NODE", Ask(target, "CLUSTER", "MYID"));
 
-        // The key hello is in slot 866.
+        // Use the key "hello", which is in hash slot 866, to detect that the slot move has finished.
         Await(
             "the end of the move", () => Ask(source, "EXISTS", "hello").StartsWith("MOVED", StringComparison.Ordinal) && Ask(target, "EXISTS", "hello") == "0");
     }

@@ -4,7 +4,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>A user loses a right while one of its clients waits for a key.</summary>
+/// <summary>Tests what happens when a user loses an ACL permission while one of its clients is blocked on a key.</summary>
 public sealed class BlockedClientPermissionTests
 {
     [Theory]

@@ -109,7 +109,7 @@ public sealed class MemoryReportTests : IDisposable
 
             for (int i = 0; i < 20_000; i++)
             {
-                // One key stays in each chunk, so that no whole chunk is returned to the system.
+                // Keep a few keys, spread over the allocator's memory chunks, so that no chunk becomes empty and is returned to the operating system.
                 if (i % 5000 != 0)
                 {
                     _node.Store[0].Remove(System.Text.Encoding.ASCII.GetBytes($"key{i}"));
@@ -338,7 +338,7 @@ public sealed class MemoryReportTests : IDisposable
         Assert.Equal(counted, InfoField("lazyfree_pending_objects") + InfoField("lazyfreed_objects"));
         while (_node.Store.ReclaimSome(1000))
         {
-            // A real node frees these values gradually between requests.
+            // Free the unlinked value completely now. A real node does so gradually, between requests.
         }
 
         Assert.Equal((0, counted), (InfoField("lazyfree_pending_objects"), InfoField("lazyfreed_objects")));

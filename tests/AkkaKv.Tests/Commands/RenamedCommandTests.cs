@@ -52,7 +52,7 @@ public sealed class RenamedCommandTests : IDisposable
         string[] expected = [.. Dialogue.Select(line => $"{line}: {redis.Do(line.Split(' '))}")];
         string[] found = [.. Dialogue.Select(line => $"{line}: {_node.Line(line)}")];
 
-        // The command count differs, because this server has commands that Redis 7.0 lacks.
+        // Do not compare the reply to COMMAND COUNT, because AkkaKv has commands that Redis 7.0 lacks.
         Assert.Equal(Comparable(expected), Comparable(found));
 
         static IEnumerable<string> Comparable(string[] replies) => replies.Where(reply => !reply.StartsWith("command count", StringComparison.Ordinal));

@@ -144,7 +144,7 @@ public sealed class SlotMoveCommandTests : IDisposable
         RemoveForeignKeys(_source);
         Assert.Equal(1, _source.Store[0].Count);
 
-        // A map that reassigns a slot without a move is no reason to remove keys.
+        // If a slot map gives a slot to another shard without a slot move, the slot's keys are hidden from clients but must not be deleted.
         Learn(_source, First.Begin(Move)!.Complete("m1")!.With([new SlotRange(5061, 5061)], "b"));
         RemoveForeignKeys(_source);
         Assert.Equal(1, _source.Store[0].Count);

@@ -4,7 +4,7 @@ using AkkaKv.Network;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>Names with several addresses, and names that take long to look up.</summary>
+/// <summary>Tests connecting to host names that have several addresses or are slow to resolve.</summary>
 public sealed class ConnectorTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

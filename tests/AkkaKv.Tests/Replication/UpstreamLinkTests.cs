@@ -98,7 +98,7 @@ public sealed class UpstreamLinkTests
     [Fact]
     public void An_end_mark_is_found_however_the_bytes_are_cut()
     {
-        // The beginning of the snapshot's end marker also occurs in the payload, even right before the marker.
+        // The snapshot's payload contains prefixes of its end marker, even directly before the real marker.
         var mark = "abab" + new string('z', 36);
         var payload = "ab...abab...abababzz" + "aba";
         var bytes = payload + mark + "*1\r\n";

@@ -65,7 +65,7 @@ public sealed class SlotBalanceTests
         Assert.Null(RebalancePlanner.Plan(map, [new("a", 0, 0), new("b", 0, 0), new("c", 0, 0)], NoNewcomers));
     }
 
-    /// <summary>For any sizes, a few moves even out the load, and then no more slots move.</summary>
+    /// <summary>Whatever the number of shards and the sizes of their slots, rebalancing evens out the load in a few slot moves and then stops.</summary>
     [Theory]
     [InlineData(3, 1)]
     [InlineData(8, 4)]

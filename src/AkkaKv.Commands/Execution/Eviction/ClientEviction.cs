@@ -28,7 +28,7 @@ internal sealed class ClientEviction(CommandEngine engine)
         }
     }
 
-    /// <summary>Retries eviction, because more clients may be evictable now. Call several times a second.</summary>
+    /// <summary>Checks <c>maxmemory-clients</c> again, because clients that could not be disconnected earlier may be evictable now. Call several times a second.</summary>
     public void Cron()
     {
         _unevictableBytes = 0;

@@ -6,28 +6,28 @@ namespace AkkaKv.Commands.Handlers.Bitmaps;
 /// <summary>What BITOP does with its sources.</summary>
 public enum BitwiseOperation
 {
-    /// <summary>A bit is set where it is set in all sources.</summary>
+    /// <summary>BITOP AND: a result bit is set if it is set in all sources.</summary>
     And,
 
-    /// <summary>A bit is set where it is set in at least one source.</summary>
+    /// <summary>BITOP OR: a result bit is set if it is set in at least one source.</summary>
     Or,
 
-    /// <summary>A bit is set where it is set in an odd number of sources.</summary>
+    /// <summary>BITOP XOR: a result bit is set if it is set in an odd number of sources.</summary>
     Xor,
 
-    /// <summary>The single source with every bit inverted.</summary>
+    /// <summary>BITOP NOT: inverts every bit of the single source string.</summary>
     Not,
 
-    /// <summary>A bit is set where it is set in the first source and in none of the others.</summary>
+    /// <summary>BITOP DIFF: a result bit is set if it is set in the first source and in none of the other sources.</summary>
     Diff,
 
-    /// <summary>A bit is set where it is clear in the first source and set in at least one of the others.</summary>
+    /// <summary>BITOP DIFF1: a result bit is set if it is clear in the first source and set in at least one of the other sources.</summary>
     Diff1,
 
-    /// <summary>A bit is set where it is set in the first source and in at least one of the others.</summary>
+    /// <summary>BITOP ANDOR: a result bit is set if it is set in the first source and in at least one of the other sources.</summary>
     AndOr,
 
-    /// <summary>A bit is set where it is set in exactly one source.</summary>
+    /// <summary>BITOP ONE: a result bit is set if it is set in exactly one source.</summary>
     One,
 }
 
@@ -37,7 +37,7 @@ public enum BitwiseOperation
 /// </summary>
 public static class BitwiseKernel
 {
-    /// <summary>Folds <paramref name="source"/> (not longer than the result) into <paramref name="result"/>.</summary>
+    /// <summary>Combines <paramref name="source"/> into <paramref name="result"/> with a bitwise AND, OR or XOR. The source must not be longer than the result.</summary>
     public static void Fold(BitwiseOperation operation, Span<byte> result, ReadOnlySpan<byte> source)
     {
         Span<byte> common = result[..source.Length];
@@ -58,12 +58,12 @@ public static class BitwiseKernel
         }
     }
 
-    /// <summary>Completes DIFF, DIFF1 or ANDOR: <paramref name="result"/> holds the OR of all sources but <paramref name="first"/>.</summary>
+    /// <summary>Finishes BITOP DIFF, DIFF1 or ANDOR by combining the first source into the result. On entry, <paramref name="result"/> must hold the OR of all sources except <paramref name="first"/>.</summary>
     public static void CombineWithFirst(BitwiseOperation operation, Span<byte> result, ReadOnlySpan<byte> first)
     {
         if (operation == BitwiseOperation.Diff1)
         {
-            // Setting the first source's bits and then flipping them clears them.
+            // Clear the result bits that are set in the first source: OR sets them all, and XOR then flips them to 0.
             Fold(BitwiseOperation.Or, result, first);
             Fold(BitwiseOperation.Xor, result, first);
             return;
@@ -77,9 +77,7 @@ public static class BitwiseKernel
         Fold(BitwiseOperation.And, result, first);
     }
 
-    /// <summary>
-    /// One step of BITOP ONE: <paramref name="once"/> has the bits set in exactly one source so far, <paramref name="seen"/> those set in any.
-    /// </summary>
+    /// <summary>Adds one source to a BITOP ONE computation. <paramref name="once"/> holds the bits that are set in exactly one source so far, and <paramref name="seen"/> the bits that are set in any source so far.</summary>
     public static void FoldOne(Span<byte> once, Span<byte> seen, ReadOnlySpan<byte> source)
     {
         Span<Vector<byte>> onceVectors = MemoryMarshal.Cast<byte, Vector<byte>>(once);

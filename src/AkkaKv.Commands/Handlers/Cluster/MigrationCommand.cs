@@ -77,7 +77,7 @@ internal static class MigrationCommand
         }
     }
 
-    /// <summary>CLUSTER SYNCSLOTS. Redis and Valkey use it to notify their replicas of imports; the keys arrive as ordinary writes.</summary>
+    /// <summary>Handles CLUSTER SYNCSLOTS, with which a Redis or Valkey master tells its replicas about a slot import. From a master it is accepted and ignored, because the imported keys arrive as ordinary writes.</summary>
     public static void SyncSlots(CommandContext context)
     {
         if (context.IsFromMaster)

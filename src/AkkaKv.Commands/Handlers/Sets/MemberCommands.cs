@@ -85,7 +85,7 @@ internal static class MemberCommands
         context.LookupWrite(from);
         Entry target = context.LookupWrite(to);
 
-        // The second lookup may have removed an expired key, which invalidates the first entry.
+        // Look up the source key again: the lookup of the destination may have removed an expired key, which invalidates entries found earlier.
         Entry source = context.LookupQuiet(from);
         if (!source.Exists)
         {

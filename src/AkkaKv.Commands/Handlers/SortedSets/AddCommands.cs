@@ -16,7 +16,7 @@ internal static class AddCommands
     /// <summary>ZINCRBY key increment member: the new score.</summary>
     public static void IncrementBy(CommandContext context) => Add(context, ZAddFlags.Increment);
 
-    /// <summary>Adds parsed elements for any command and replies like ZADD. Returns whether anything changed.</summary>
+    /// <summary>Adds already parsed members and scores to a sorted set and replies as ZADD does; other commands use it too. Returns whether anything changed.</summary>
     public static bool Add(CommandContext context, ZAddFlags flags, ReadOnlySpan<ZAddElement> elements)
     {
         if (!context.TryWrite(context.Args[1], DataType.ZSet, out Entry entry))
@@ -52,7 +52,7 @@ internal static class AddCommands
         return result.Added + result.Changed > 0;
     }
 
-    /// <summary>All scores are read before anything changes.</summary>
+    /// <summary>Executes ZADD or ZINCRBY. All scores are parsed first, so an invalid score leaves the sorted set unchanged.</summary>
     private static void Add(CommandContext context, ZAddFlags flags)
     {
         if (!ZAddOptionParser.TryRead(context, ref flags, out int first))

@@ -104,7 +104,7 @@ internal static class PopCommands
         return count;
     }
 
-    /// <summary>Propagates a pop of several members.</summary>
+    /// <summary>Propagates a sorted set pop to replicas as ZPOPMIN or ZPOPMAX with an explicit count.</summary>
     public static void Propagate(CommandContext context, ReadOnlySpan<byte> key, bool fromTop, long count) =>
         context.PropagateInstead(fromTop ? "ZPOPMAX"u8 : "ZPOPMIN"u8, key, count);
 

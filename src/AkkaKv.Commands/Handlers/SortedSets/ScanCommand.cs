@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.SortedSets;
 /// <summary>ZSCAN key cursor [MATCH pattern] [COUNT n] [NOSCORES]: members and scores in one flat array.</summary>
 internal static class ScanCommand
 {
-    // Up to this value, a compact sorted set stores and prints whole scores as integers.
+    // The largest whole-number score that a listpack-encoded sorted set stores and prints as an integer.
     private const double WholeScoreMax = 1L << 62;
 
     public static void Execute(CommandContext context)

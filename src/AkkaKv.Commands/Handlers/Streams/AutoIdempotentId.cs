@@ -16,7 +16,7 @@ internal static class AutoIdempotentId
     [ThreadStatic]
     private static XxHash128? _hash;
 
-    /// <summary>Writes the id into <see cref="Size"/> bytes.</summary>
+    /// <summary>Derives the idempotent id from a stream entry's fields and values, and writes it to <paramref name="id"/> (<see cref="Size"/> bytes).</summary>
     public static void Write(in StreamFieldArguments fields, Span<byte> id)
     {
         XxHash128 hash = _hash ??= new XxHash128();

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>XREAD or XREADGROUP that waits as it does since Redis 7.2: when a key is ready the whole command runs again, with its usual errors.</summary>
+/// <summary>Handles a blocked XREAD or XREADGROUP as Redis 7.2 and later do: when a key becomes ready, the whole command runs again and may fail with any of its usual errors.</summary>
 internal sealed class RetryingStreamReadWait(StreamReadRequest request, StreamId[] ids) : BlockingCommandHandler
 {
     public override DataType Type => DataType.Stream;

@@ -16,7 +16,7 @@ public enum StringOptionFlags
     /// <summary>XX: only if the key exists.</summary>
     IfPresent = 2,
 
-    /// <summary>GET: answer the old value.</summary>
+    /// <summary>The GET option of SET: reply with the key's old value.</summary>
     ReturnOld = 4,
 
     /// <summary>KEEPTTL: the key keeps its expiry.</summary>
@@ -84,10 +84,8 @@ public readonly record struct StringOptions(StringOptionFlags Flags, int ExpiryA
 
     /// <summary>Reads MSETEX's options, which are SET's without GET and comparisons; false is Redis's "syntax error".</summary>
     /// <param name="arguments">The arguments of MSETEX.</param>
-    /// <param name="first">The argument index after the last value.</param>
-    /// <param name="mixesTimes">
-    /// Whether PXAT may follow another expiry option. If EX is repeated, Redis and Valkey convert only the last one to PXAT when they propagate the command.
-    /// </param>
+    /// <param name="first">The index of the first option, which follows the last key-value pair.</param>
+    /// <param name="mixesTimes">Whether PXAT may follow, and override, another expiry option. Redis and Valkey propagate such commands: if a client repeats EX, they convert only the last one to PXAT.</param>
     /// <param name="options">The parsed options.</param>
     public static bool TryParseMultiSet(in Arguments arguments, int first, bool mixesTimes, out StringOptions options) =>
         TryParse(arguments, first, forSet: true, mixesTimes, out options) && !options.Has(StringOptionFlags.ReturnOld | AnyComparison);
@@ -123,7 +121,7 @@ public readonly record struct StringOptions(StringOptionFlags Flags, int ExpiryA
         return true;
     }
 
-    /// <summary>Parses one option, and returns the options that conflict with it if they came earlier.</summary>
+    /// <summary>Parses one option of SET, MSETEX or GETEX. <paramref name="conflicts"/> receives the options that must not appear before it in the request.</summary>
     private static bool TryReadWord(ReadOnlySpan<byte> text, bool forSet, out StringOptionFlags word, out StringOptionFlags conflicts)
     {
         conflicts = StringOptionFlags.None;
@@ -153,7 +151,7 @@ public readonly record struct StringOptions(StringOptionFlags Flags, int ExpiryA
                 : Ascii.EqualsIgnoreCase(text, "KEEPTTL"u8) ? StringOptionFlags.KeepExpiry
                 : ValueCondition.Of(text);
 
-            // As in Redis, NX and XX are refused before a comparison, but not after it.
+            // As in Redis, SET rejects NX or XX before a comparison option such as IFEQ, but accepts them after it.
             conflicts = word == StringOptionFlags.KeepExpiry ? AnyTime
                 : word == StringOptionFlags.ReturnOld ? StringOptionFlags.None
                 : (AnyComparison | StringOptionFlags.IfAbsent | StringOptionFlags.IfPresent) & ~word;

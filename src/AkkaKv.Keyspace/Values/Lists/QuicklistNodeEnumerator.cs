@@ -14,7 +14,7 @@ public ref struct QuicklistNodeEnumerator(ListView list, long plainLength)
     private ReadOnlySpan<byte> _rest;
     private int _restCount;
 
-    /// <summary>The entries of the node at the enumerator's position, without a listpack's header and terminator.</summary>
+    /// <summary>The listpack entries of the current quicklist node, without the listpack's header and terminator.</summary>
     public ReadOnlySpan<byte> Entries { get; private set; }
 
     /// <summary>The number of elements in the current quicklist node.</summary>
@@ -40,7 +40,7 @@ public ref struct QuicklistNodeEnumerator(ListView list, long plainLength)
             _restCount = _pieces.Count;
         }
 
-        // A listpack entry is at least as long as its element, unless the element is an integer. So a short run of entries holds no long element.
+        // Skip the search for long elements if the remaining entries together are shorter than the threshold for a plain quicklist node. That is safe because an element is never longer than its listpack entry, except for an integer.
         var (length, count) = Math.Max(_rest.Length, Element.ScratchSize) < plainLength ? (_rest.Length, _restCount) : BeforePlain();
         IsPlain = count == 0;
         if (IsPlain)

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace AkkaKv.Keyspace.Values.Sketches;
 
-/// <summary>Working memory for the time of one command, from the shared pool. Its content is undefined.</summary>
+/// <summary>A scratch buffer rented from the shared array pool for the duration of one command. Its initial content is undefined.</summary>
 public readonly ref struct PooledBuffer<T>(int length)
     where T : unmanaged
 {

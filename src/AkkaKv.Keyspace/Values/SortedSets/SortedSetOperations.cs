@@ -85,7 +85,7 @@ internal sealed unsafe class SortedSetOperations : HashTableValueOperations, ICo
 
     internal override void Digest(Entry entry, ref ValueDigest digest) => Digest(entry, ref digest, WriteForDigest);
 
-    /// <summary>The digest with scores as <paramref name="writeScore"/> formats them, which depends on the version of Redis.</summary>
+    /// <summary>Adds a sorted set's members and scores to the digest. <paramref name="writeScore"/> formats the scores, because Redis versions format them differently.</summary>
     internal static void Digest(Entry entry, ref ValueDigest digest, Func<double, Span<byte>, int> writeScore)
     {
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
@@ -110,7 +110,7 @@ internal sealed unsafe class SortedSetOperations : HashTableValueOperations, ICo
             return;
         }
 
-        // Highest score first, as in Redis, so that a loader finds each insertion point at once.
+        // Save the members in descending score order, as Redis does, so that the loader can insert each at the front without searching.
         var set = ViewOf(entry);
         output.Number((ulong)set.Count);
         for (var walk = set.Walk(set.Count - 1, long.MaxValue, downwards: true); walk.MoveNext();)

@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Values.Types;
 /// A data type that Redis implements in a module. RDB files store the type's name and version, followed by fields that are each tagged with their kind.
 /// </summary>
 /// <param name="moduleName">The nine characters by which files name the type, such as <c>ReJSON-RL</c>.</param>
-/// <param name="version">The version of the fields that are saved.</param>
+/// <param name="version">The version of the module type's serialization format that is written to RDB files.</param>
 internal abstract class ModuleOperations(string moduleName, int version) : TypeOperations
 {
     private readonly ulong _id = ModuleId.Of(moduleName, version);
@@ -15,7 +15,7 @@ internal abstract class ModuleOperations(string moduleName, int version) : TypeO
     /// <summary>The module type's name in RDB files.</summary>
     public string ModuleName => ModuleId.NameOf(_id);
 
-    /// <summary>The latest version that <see cref="Load"/> knows. Later ones are refused.</summary>
+    /// <summary>The newest version of this module type's RDB format that <see cref="Load"/> can read. Values saved in a newer version are refused.</summary>
     public virtual int Version => ModuleId.VersionOf(_id);
 
     /// <summary>The name that TYPE returns, which is the module type's name in RDB files.</summary>
@@ -27,7 +27,7 @@ internal abstract class ModuleOperations(string moduleName, int version) : TypeO
     /// <summary>Redis's object type number for module values, OBJ_MODULE.</summary>
     internal sealed override uint RedisNumber => 5;
 
-    /// <summary>Adds a new key with a value loaded from saved module fields. An implementation must read all the fields.</summary>
+    /// <summary>Deserializes a value of this module type from its RDB fields, and stores it under a new key. An implementation must read all the fields.</summary>
     /// <exception cref="InvalidDataException">The fields are not a value of this type.</exception>
     public abstract void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields);
 

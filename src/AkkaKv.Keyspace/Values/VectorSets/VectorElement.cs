@@ -25,21 +25,21 @@ public readonly unsafe ref struct VectorElement
     /// <summary>The vector's Euclidean length before normalization; 1 for a zero vector.</summary>
     public float Norm => Node->Scale.Norm;
 
-    /// <summary>The magnitude that 127 stands for in <see cref="Quantization.Q8"/>.</summary>
+    /// <summary>The scale of <see cref="Quantization.Q8"/> quantization: the magnitude of a vector component that is stored as 127.</summary>
     public float Range => Node->Scale.Range;
 
-    /// <summary>The highest layer of the graph that has the element.</summary>
+    /// <summary>The highest layer of the HNSW graph that contains this element.</summary>
     public int Level => Node->Level;
 
     internal GraphNode* Node { get; }
 
-    /// <summary>Writes the <see cref="VectorSetParameters.Dimensions"/> components that VEMB answers.</summary>
+    /// <summary>Decodes the element's vector, as VEMB returns it, into <paramref name="vector"/>, which receives <see cref="VectorSetParameters.Dimensions"/> components.</summary>
     public void CopyVectorTo(Span<float> vector) => _graph->Format.Decode(Stored, Node->Scale, vector);
 
-    /// <summary>How many neighbours the element has in a layer from 0 to <see cref="Level"/>.</summary>
+    /// <summary>The number of this element's neighbours in a layer of the HNSW graph. Layers range from 0 to <see cref="Level"/>.</summary>
     public int LinkCount(int layer) => LinksIn(layer).Count;
 
-    /// <summary>A neighbour in a layer, with its distance from 0 to 2.</summary>
+    /// <summary>Returns one of this element's neighbours in a layer of the HNSW graph, and the distance to it, which ranges from 0 to 2.</summary>
     public VectorElement LinkAt(int layer, int index, out float distance)
     {
         distance = LinksIn(layer).Distances[index];

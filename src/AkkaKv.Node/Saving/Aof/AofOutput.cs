@@ -40,13 +40,13 @@ internal sealed class AofOutput
         (_file, _fsyncedLength, _clock) = (file, file.Length, clock);
     }
 
-    /// <summary>The file that the stream is currently written to.</summary>
+    /// <summary>The append-only increment file that commands are currently written to.</summary>
     public IAofFile File => Volatile.Read(ref _file);
 
-    /// <summary>The stream offset written to the operating system.</summary>
+    /// <summary>The offset in the command stream up to which the append-only file has been written, though not necessarily fsynced.</summary>
     public long Written => Volatile.Read(ref _written);
 
-    /// <summary>The stream offset that is fsynced.</summary>
+    /// <summary>The offset in the command stream up to which the append-only file has been fsynced.</summary>
     public long Fsynced => Volatile.Read(ref _fsynced);
 
     /// <summary>Whether some written bytes await an fsync.</summary>
@@ -62,10 +62,10 @@ internal sealed class AofOutput
     public (long Write, long Fsync) TakeLongest() =>
         (Interlocked.Exchange(ref _writeNanosecondsMax, 0), Interlocked.Exchange(ref _fsyncNanosecondsMax, 0));
 
-    /// <summary>Writes the next bytes of the stream as one block.</summary>
+    /// <summary>Appends the next bytes of the command stream to the append-only file, as one checksummed block.</summary>
     /// <param name="length">The number of stream bytes to write.</param>
-    /// <param name="keepsUntilFsync">Whether the bytes stay in memory until they are fsynced.</param>
-    /// <exception cref="IOException">The disk is full or broken. No offset has moved.</exception>
+    /// <param name="keepsUntilFsync">Whether the written bytes are kept in memory until they are fsynced, so that they can be written again if the fsync fails.</param>
+    /// <exception cref="IOException">The disk is full or has failed. The written and fsynced offsets are unchanged.</exception>
     public void Write(long length, bool keepsUntilFsync)
     {
         var start = _clock.Nanoseconds;
@@ -80,7 +80,7 @@ internal sealed class AofOutput
     }
 
     /// <summary>Fsyncs the append-only file on the calling thread.</summary>
-    /// <exception cref="IOException">The disk is broken. <see cref="Written"/> has gone back, or <see cref="UnrepairedFsyncFailures"/> has grown.</exception>
+    /// <exception cref="IOException">The fsync failed. Either <see cref="Written"/> was moved back so that the unsynced bytes are written again, or they could not be written again and <see cref="UnrepairedFsyncFailures"/> was incremented.</exception>
     public void Fsync()
     {
         var start = _clock.Nanoseconds;
@@ -126,7 +126,7 @@ internal sealed class AofOutput
         _fsyncedLength = next.Length;
     }
 
-    /// <summary>Closes the file and frees the stream, to which nothing is appended any more.</summary>
+    /// <summary>Closes the append-only file and frees its in-memory command stream. Nothing may be appended afterwards.</summary>
     public void Close()
     {
         _stream.Close();

@@ -34,7 +34,7 @@ internal sealed class GroupCommitFsync(INetwork network, IMailbox keyspace, Acti
     /// <summary>Resets the state when a new stream to the append-only file begins.</summary>
     public void Reset() => _leftAt = -1;
 
-    /// <summary>Leaves the bytes appended so far to the writer's worker.</summary>
+    /// <summary>Excludes the bytes appended so far from group commit, so that the append-only file's background writer fsyncs them instead.</summary>
     public void Leave(AofStream stream) => _leftAt = stream.EndOffset;
 
     /// <inheritdoc/>

@@ -24,7 +24,7 @@ internal abstract class LowestHashReducer(int column, int size, AggregationBudge
         _samples.Add([]);
     }
 
-    // Exports the samples. An empty sample also yields a state, so that a long run of empty groups is exported in steps.
+    // Exports each group's sampled items as partial results. An empty group yields a placeholder, so that the export can still pause during a long run of empty groups.
     public override IEnumerable<ReducerState> Export() => Enumerable.Range(0, _samples.Count).SelectMany(group =>
         _samples[group].Select(entry => new ReducerState(group, Value.Of(entry.Hash), entry.Item)).DefaultIfEmpty(new ReducerState(group, default)));
 
@@ -52,10 +52,10 @@ internal abstract class LowestHashReducer(int column, int size, AggregationBudge
         }
     }
 
-    /// <summary>The items of a group with their hashes, from the lowest.</summary>
+    /// <summary>Returns the sampled items of one GROUPBY group with their hashes, in ascending order of hash.</summary>
     protected List<(double Hash, Value Item)> SampleOf(int group) => _samples[group];
 
-    /// <summary>Hashes the values to a number from 0 up to 1.</summary>
+    /// <summary>Hashes the given values together into one number in the range [0, 1).</summary>
     protected Value HashOf(params ReadOnlySpan<Value> values)
     {
         const int Bits = 53;

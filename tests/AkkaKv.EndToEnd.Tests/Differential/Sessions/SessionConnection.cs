@@ -19,7 +19,7 @@ internal sealed class SessionConnection(ISessionServer server) : IDisposable
     private readonly ISessionSocket _socket = server.Connect();
     private byte[] _unread = [];
 
-    /// <summary>Whether the connection has ended, and all its frames are taken.</summary>
+    /// <summary>Whether the connection has been closed and every reply or push received on it has been read.</summary>
     public bool IsClosed { get; private set; }
 
     public static byte[] Encode(IEnumerable<Request> requests)
@@ -69,7 +69,7 @@ internal sealed class SessionConnection(ISessionServer server) : IDisposable
         }
     }
 
-    /// <summary>The whole frames that have arrived since the last call.</summary>
+    /// <summary>Returns the complete RESP replies and push messages that have arrived since the last call.</summary>
     public List<RespFrame> Take()
     {
         List<RespFrame> frames = [];

@@ -1,6 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>What happens to the cluster while sessions run.</summary>
+/// <summary>The kind of disruption, such as slot moves or crashes, that a differential test applies to the cluster while its client sessions run.</summary>
 internal enum ClusterDisturbance
 {
     None,
@@ -15,7 +15,7 @@ internal enum ClusterDisturbance
     Crashes,
 }
 
-/// <summary>The properties of the router and the single server in a comparison.</summary>
+/// <summary>Describes the two sides of a differential test: the router under test, and the standalone reference server that it is compared with.</summary>
 /// <param name="HasShards">Whether the router has shards.</param>
 internal sealed record SessionOptions(bool HasShards)
 {
@@ -24,7 +24,7 @@ internal sealed record SessionOptions(bool HasShards)
 
     public ClusterDisturbance Disturbance { get; init; }
 
-    /// <summary>The single server is an AkkaKv node, which also has commands that are newer than Redis 7.0.</summary>
+    /// <summary>Whether the reference server is an AkkaKv node, so that the test can also use commands newer than Redis 7.0.</summary>
     public bool HasNewerCommands { get; init; }
 
     /// <summary>The password that the default user is configured with. Null: it has none, and sessions may set one.</summary>

@@ -9,7 +9,7 @@ internal static class SessionReplies
 {
     private static readonly string[] ClientFields = ["name", "db", "sub", "psub", "ssub", "user", "resp"];
 
-    /// <summary>The part of a reply that must be equal at both servers.</summary>
+    /// <summary>Reduces a reply to the part that must be identical on the two servers being compared.</summary>
     public static string Essence(Request request, RespFrame reply, ClientIds ids)
     {
         RespValue value = reply.Value;

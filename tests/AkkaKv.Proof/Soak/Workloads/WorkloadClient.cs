@@ -64,7 +64,7 @@ internal sealed class WorkloadClient(IServerLocator route, IWorkload workload, H
             RespValue? reply = await AskAsync(requests[i]);
             replies[i] = reply ?? RespValue.Null;
             outcome = reply is null ? OperationOutcome.Unknown : ReplyOutcomes.OutcomeOf(reply);
-            // A refusal of the second request does not undo the first.
+            // If a later request of the operation is refused, the earlier ones have already run, so the operation's outcome is unknown.
             if (i > 0 && outcome == OperationOutcome.Refused)
             {
                 outcome = OperationOutcome.Unknown;

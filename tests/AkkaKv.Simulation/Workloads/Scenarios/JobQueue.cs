@@ -2,7 +2,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>A list with several producers, and consumers that block. No job is delivered twice, and only a pop without an answer may take one away.</summary>
+/// <summary>A workload that uses a list as a job queue, with several producers and blocking consumers. It checks that no job is delivered twice, and that a job is lost only through a pop that got no reply.</summary>
 internal sealed class JobQueue(WorkloadContext context, SimulationRandom random) : ICheckedKeys
 {
     private const int Producers = 2;
@@ -10,7 +10,7 @@ internal sealed class JobQueue(WorkloadContext context, SimulationRandom random)
 
     private readonly string _key = context.NewTag() + ":queue";
 
-    /// <summary>The push of each job; null while it is on its way.</summary>
+    /// <summary>The result of the request that pushed each job, by job name; null while the request is in flight.</summary>
     private readonly Dictionary<string, RequestResult?> _pushes = [];
     private readonly Dictionary<string, RequestResult> _deliveries = [];
     private readonly Dictionary<string, long> _sentMs = [];
@@ -98,7 +98,7 @@ internal sealed class JobQueue(WorkloadContext context, SimulationRandom random)
             throw Violation($"{answer}, but the push of '{job}' was not executed: {push?.ToString() ?? "nobody sent it"}");
         }
 
-        // A loss can undo a pop, but cannot put a job into the list twice.
+        // A job may be delivered again only if the cluster may have lost writes, which can undo a pop. Even then, it must not appear twice in one reply.
         if (_deliveries.TryGetValue(job, out var earlier) && (ReferenceEquals(earlier, answer) || !context.MayHaveLostSince(_sentMs[job])))
         {
             throw Violation($"{answer}, but '{job}' was delivered before: {earlier}");

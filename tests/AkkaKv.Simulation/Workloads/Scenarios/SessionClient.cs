@@ -38,7 +38,7 @@ internal sealed class SessionClient(WorkloadContext context, SimulationRandom ra
         }
         else
         {
-            // A renewal that is executed late would give a persistent session a TTL again.
+            // Remove the session key's TTL only if no write to it has an unknown outcome, because a delayed renewal could give the key a TTL again.
             _session = null;
             var other = _earlier[^(int)random.Between(1, Math.Min(_earlier.Count, 4))];
             if (!session.HasUnknownWrite && random.Chance(0.4))

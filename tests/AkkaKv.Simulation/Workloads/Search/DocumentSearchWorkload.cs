@@ -7,7 +7,7 @@ internal sealed class DocumentSearchWorkload(WorkloadContext context, Simulation
 {
     private const int KeyCount = 120;
 
-    /// <summary>The first keys get most writes, so that the others are at rest while their slots move.</summary>
+    /// <summary>The number of keys that get most of the writes. The remaining keys are thus mostly left unchanged while their hash slots move.</summary>
     private const int BusyKeyCount = 20;
 
     private const int ExpiringKeyCount = 8;
@@ -33,9 +33,7 @@ internal sealed class DocumentSearchWorkload(WorkloadContext context, Simulation
 
     private string Prefix => $"{WorkloadContext.KeyPrefix}-{Index}";
 
-    /// <summary>
-    /// Query conditions that every document meets. They only slow the query down, because so few documents would otherwise be searched in a single step.
-    /// </summary>
+    /// <summary>Returns extra query conditions that every document meets. Their only purpose is to slow the query down; with so few documents, it would otherwise finish without ever yielding.</summary>
     public static string Ballast(int count) => string.Concat(Enumerable.Range(1_000, count).Select(position => $" -@position:[{position} {position}]"));
 
     public void Start()

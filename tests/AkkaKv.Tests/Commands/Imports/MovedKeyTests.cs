@@ -63,7 +63,7 @@ public sealed class MovedKeyTests : IDisposable
         MoveAll();
         AssertSame("XINFO GROUPS hello", "XINFO CONSUMERS hello group", "XPENDING hello group", "XPENDING hello group - + 200");
 
-        // The number of tree nodes depends on the stream's memory layout, so it is left out.
+        // Leave the radix tree statistics out of the comparison, because they depend on the stream's memory layout.
         string State(TestNode node) => Regex.Replace(node.Line("XINFO STREAM hello FULL COUNT 10"), "radix-tree-keys.*?last-generated-id", "");
         Assert.Equal(State(_source), State(_target));
         AssertSame("XAUTOCLAIM hello group other 0 0 COUNT 8 JUSTID");

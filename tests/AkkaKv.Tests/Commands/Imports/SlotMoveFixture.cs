@@ -56,7 +56,7 @@ internal static class SlotMoveFixture
         node.Engine.Events.RoleChanged(node.NowMs);
     }
 
-    /// <summary>Lets four seconds of background work pass.</summary>
+    /// <summary>Advances the node's clock by four seconds, so that its background work can finish.</summary>
     public static void Settle(this TestNode node)
     {
         for (int i = 0; i < 40; i++)

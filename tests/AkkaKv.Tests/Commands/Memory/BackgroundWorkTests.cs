@@ -65,7 +65,7 @@ public sealed class BackgroundWorkTests : IDisposable
             _node.Engine.Housekeeping.EndTurn(_node.NowMs);
             long taken = _node.Server.TimestampNanoseconds - before;
 
-            // The clock is read even by a check that finds no background work due.
+            // Ignore very short durations: even a check that finds no background work reads the fake clock, which advances it.
             upkeep += taken > 100_000 ? taken : 0;
             longest = Math.Max(longest, taken);
         }

@@ -56,13 +56,13 @@ public sealed class GroupSnapshotTests
         Assert.True(compared > 10, $"Only {compared} snapshots came to their end.");
         while (dumps.RemoveAll(dump => dump.IsEqualAtItsEnd()) >= 0 && dumps.Count > 0)
         {
-            // Writes one piece of each snapshot in turn.
+            // Finish the remaining snapshots, advancing each a little in turn.
         }
 
         node.Ask("FLUSHALL");
         while (node.Store.ReclaimSome(1000))
         {
-            // Each call frees a little of the flushed data.
+            // Keep freeing the flushed data until none is left; one call frees only a little.
         }
 
         Assert.Equal(0, node.Store.UsedMemory);
@@ -116,7 +116,7 @@ public sealed class GroupSnapshotTests
         };
     }
 
-    /// <summary>A snapshot in progress, and its expected content: that of a snapshot written in one step at the same moment.</summary>
+    /// <summary>A snapshot that is written incrementally, together with its expected content, which comes from a second snapshot of the same moment that was written all at once.</summary>
     private sealed class SnapshotInProgress
     {
         private readonly byte[][] _expected;
@@ -149,7 +149,7 @@ public sealed class GroupSnapshotTests
         {
             while (!_dump.Continue(int.MaxValue))
             {
-                // Each call advances the snapshot by a thousand steps.
+                // Keep writing until the snapshot is complete; one call does only a limited amount of work.
             }
 
             _snapshot.Dispose();

@@ -91,7 +91,7 @@ public sealed class IdempotentAddTests : IDisposable
 
         Assert.All((string[])["s", "u", "w"], key => Assert.Equal(0, IdsTracked(key)));
 
-        // In memory accounting, the header of an allocator page is attributed to the value that first uses the page or frees its last block.
+        // Allow some slack in MEMORY USAGE: an allocator page's header is attributed to the value that first uses the page or frees its last block.
         Assert.InRange(_node.Do("MEMORY", "USAGE", "s").Integer, 0, plain + 1024);
         _node.Line("SELECT 1");
         Assert.Equal(0, IdsTracked("v"));

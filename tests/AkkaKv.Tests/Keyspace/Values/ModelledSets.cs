@@ -267,7 +267,7 @@ internal sealed class ModelledSets : IDisposable
 
     private string RandomMember(SortedSet<string>? members)
     {
-        // Keeps sets of integers free of other members for a while.
+        // A set that holds only integers usually gets another integer, so that it stays integer-only for a while.
         var number = _random.Next(_memberCount);
         if (members is null || (AreIntegers(members) && _random.Next(200) > 0))
         {

@@ -126,7 +126,7 @@ public sealed class IndexMemoryTests
                 $"k{number}", "t", $"common {string.Join(' ', Enumerable.Range(0, number % 7).Select(word => $"w{number}x{word}"))}", "n", $"{number}");
         }
 
-        // Free pages are returned to the heap one at a time, so that an allocation of every kind fails at some point.
+        // Take all free pages from the heap and give them back one at a time, so that every kind of allocation fails at some point.
         memory.Limit = 0;
         List<nint> pages = TakeAllPages(store.Index.Heap);
         HashSet<string> failed = [];

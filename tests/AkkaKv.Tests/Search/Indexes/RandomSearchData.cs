@@ -39,7 +39,7 @@ internal sealed class RandomSearchData
 
     public bool Chance(int oneIn) => _random.Next(oneIn) == 0;
 
-    /// <summary>A new document, or one that differs from <paramref name="before"/> in a field.</summary>
+    /// <summary>Generates a random document. If <paramref name="before"/> is given, copies that document and regenerates one of its fields.</summary>
     public ModelDocument Document(string key, ModelDocument? before = null)
     {
         Dictionary<string, object[]> values = new(before?.Values ?? []);
@@ -108,7 +108,7 @@ internal sealed class RandomSearchData
 
     private T Pick<T>(T[] items) => items[Next(items.Length)];
 
-    // Rare words come and go, so that ids of terms are reused.
+    // Mix in rare words, which keep entering and leaving the index, so that term ids get reused.
     private string Word() => Chance(4) ? $"w{Next(60)}" : Pick(Words);
 
     private GeoPoint Point() => new(Pick([-179.9, -10, 0, 0.01, 10, 179.9]) + (Next(100) / 1000.0), Pick([-84, -1, 0, 45, 85]) + (Next(50) / 1000.0));

@@ -8,7 +8,7 @@ namespace AkkaKv.Tests.Search.Language;
 
 public sealed class QueryPropertyTests
 {
-    // A subset of 64 documents, one for each combination of six terms.
+    // For each of six search terms, a bit mask of the documents that contain it. There are 64 documents, one for each combination of the terms.
     private static readonly ulong[] DocumentsWith =
         [.. Enumerable.Range(0, 6)
             .Select(term => Enumerable.Range(0, 64).Aggregate(0UL, (set, document) => set | ((ulong)((document >> term) & 1) << document)))];
@@ -60,7 +60,7 @@ public sealed class QueryPropertyTests
         }
     }
 
-    // Dialect 2 gets only the parentheses that it needs. Looseness is 0 for an operand, 1 for an intersection and 2 for a union.
+    // Generates a random query, with the set of documents that it matches. In dialect 2 it has only the necessary parentheses. The returned looseness says how weakly its top-level operator binds: 0 for a single operand, 1 for an intersection, 2 for a union.
     private static (string Text, ulong Documents, int Looseness) Formula(Random random, int dialect, int depth)
     {
         int term = random.Next(6);

@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Search.Recorded;
 /// <summary>Compares two replies, but only in the respects that Redis guarantees.</summary>
 internal static class RecordedReplyComparison
 {
-    /// <summary>The rules for comparing replies, as the test prints them.</summary>
+    /// <summary>A description of the differences that are tolerated between our replies and Redis's recorded replies. The test prints it.</summary>
     public const string Rules = """
         A reply matches if it is equal but for these freedoms:
         - An error matches an error. The recording has no error texts.
@@ -20,7 +20,7 @@ internal static class RecordedReplyComparison
 
     private const double DistanceTolerance = 1e-6;
 
-    /// <summary>The kind of the first difference; null if the replies match.</summary>
+    /// <summary>Compares our reply with Redis's recorded reply. Returns a short description of the first difference, or null if they match.</summary>
     /// <param name="command">The request that both replies answer.</param>
     /// <param name="expected">The reply of Redis.</param>
     /// <param name="actual">The reply of our node.</param>

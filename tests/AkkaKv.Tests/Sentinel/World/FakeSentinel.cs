@@ -3,7 +3,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
 
-/// <summary>The host of one monitor: a process that can crash, with a disk that survives it.</summary>
+/// <summary>A simulated sentinel process that monitors one master. It can crash, and its persisted state survives the crash.</summary>
 internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, MasterSettings settings, DeclaredVoters? voters)
 {
     private readonly SentinelOutbox _outbox = new();
@@ -68,7 +68,7 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
         }
     }
 
-    /// <summary>Something was published at an instance to which this sentinel may listen.</summary>
+    /// <summary>Delivers a hello message published on a Redis instance to this sentinel, if the sentinel is subscribed on that instance.</summary>
     public void Hear(FakeInstance instance, string payload)
     {
         foreach (var link in _listening.Where(link => _links.GetValueOrDefault(link) == instance))
@@ -126,7 +126,7 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
 
     private void Perform()
     {
-        // Performing an effect can crash this sentinel (a scenario asks for that); the rest of its outbox dies with it.
+        // A test scenario may crash this sentinel while one of its effects is being performed. The remaining effects are then discarded.
         var incarnation = _incarnation;
         foreach (var effect in _outbox.ToList())
         {
@@ -158,7 +158,7 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
                 WriteCount++;
                 WriteDown(persist.State);
                 break;
-            // Without a cluster the message has no receiver.
+            // Without declared voters, the sentinels talk only over RESP, so this peer message is checked but not delivered.
             case SendToPeerSentinel { Message: var message } when voters is null:
                 Checked(message);
                 break;
@@ -172,7 +172,7 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
                 world.Broadcast(Id, Checked(tell.Message));
                 break;
             case PublishEvent { Level: EventLevel.Verbose }:
-                // An instance's own reports are already in the scenario's script, and Redis's logs do not show them either.
+                // Do not log verbose events: they only repeat what the test scenario made an instance report, and Redis's logs omit them too.
                 break;
             case PublishEvent happened:
                 world.Log(Id, $"{happened.Channel} {happened.Message}");
@@ -265,7 +265,7 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
         Disk = SentinelStateCodec.Decode(SentinelStateCodec.Encode(SentinelState.New(Id).With(state))).Find(state.Name);
     }
 
-    /// <summary>Checks that a message reveals no state that is not durable yet.</summary>
+    /// <summary>Asserts that a sentinel's outgoing message reveals no vote or configuration epoch that the sentinel has not yet persisted.</summary>
     private PeerMessage Checked(PeerMessage message)
     {
         var leaderEpoch = message switch

@@ -11,7 +11,7 @@ internal sealed class SentinelLinks(SentinelGroupSimulation world, string id)
 
     public void Close(int link) => _links.Remove(link);
 
-    /// <summary>Returns whether the address is a sentinel's. If so, connects to it, provided that it is alive and reachable.</summary>
+    /// <summary>Handles a request to open a connection. Returns false if no simulated sentinel has the address; otherwise connects if that sentinel is running and reachable, and returns true.</summary>
     public bool Open(FakeSentinel owner, OpenLink open)
     {
         if (world.Sentinels.FirstOrDefault(sentinel => sentinel.Port == open.Address.Port) is not { } other)
@@ -33,7 +33,7 @@ internal sealed class SentinelLinks(SentinelGroupSimulation world, string id)
         return true;
     }
 
-    /// <summary>Returns whether the link leads to a sentinel. If so, that sentinel answers if it can.</summary>
+    /// <summary>Sends a command to another simulated sentinel, which replies if it is reachable. Returns false if the connection does not lead to a sentinel.</summary>
     public bool Send(FakeSentinel owner, SendCommand send)
     {
         if (!_links.TryGetValue(send.Link, out var other))

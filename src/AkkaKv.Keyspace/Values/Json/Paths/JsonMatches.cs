@@ -23,13 +23,13 @@ public sealed class JsonMatches
     /// <summary>The number of values that the JSON path matched.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The total size of the JSON path's matches, in the accounting units of <see cref="JsonPathLimits.CellsBase"/>.</summary>
+    /// <summary>The memory that the JSON path's matches use, counted in the same unit (cells) as the limit <see cref="JsonPathLimits.CellsBase"/>.</summary>
     internal long Cells => ((long)Count * JsonPathLimits.MatchCells) + _positionCount;
 
     /// <summary>The JSON value of the path match at an index.</summary>
     public JsonValue this[int index] => _matches[index].Value;
 
-    /// <summary>The positions that lead from the root to a match; empty if locations were not asked for.</summary>
+    /// <summary>The location of a match in the JSON document: the child index at each level, from the document's root down. Empty if the path was evaluated without tracking locations.</summary>
     public ReadOnlySpan<int> LocationOf(int index) => _positions.AsSpan(_matches[index].Start, _matches[index].Depth);
 
     /// <summary>
@@ -43,7 +43,7 @@ public sealed class JsonMatches
             _order = new int[_matches.Length];
         }
 
-        // Most JSON paths select in document order, and the edit order is its reverse.
+        // Most JSON paths return their matches in document order, so try simply reversing them, and sort only if that does not give the order needed for editing.
         Span<int> order = _order.AsSpan(0, Count);
         bool isSorted = true;
         for (int i = 0; i < order.Length; i++)
