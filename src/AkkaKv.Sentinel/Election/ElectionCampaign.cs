@@ -7,7 +7,7 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
     private readonly Dictionary<string, string> _votesForOthers = new(StringComparer.Ordinal);
     private long _askedAt;
 
-    public long NextDeadline => Math.Min(failover.StateSince + ElectionTimeoutMs, _askedAt + monitor.Timings.VoteRequestPeriodMs);
+    public long NextDeadline => Math.Min(failover.StateSince + schedule.Pacing.TimeoutMs, _askedAt + monitor.Timings.VoteRequestPeriodMs);
 
     /// <summary>Starts an election: opens a new epoch, votes for this sentinel, and asks the other sentinels for their votes.</summary>
     public long Open()
@@ -69,8 +69,9 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
             failover.Enter(FailoverState.SelectReplica);
             monitor.Event(EventLevel.Warning, "+failover-state-select-slave", monitor.Master.Details);
         }
-        else if (IsLost(won) || monitor.Now - failover.StateSince >= ElectionTimeoutMs)
+        else if (IsLost(won) || monitor.Now - failover.StateSince >= schedule.Pacing.TimeoutMs)
         {
+            schedule.Pacing.Lost(monitor.Now - failover.StateSince, wasContested: _votesForOthers.Count > 0);
             failover.Abort("-failover-abort-not-elected");
             if (HasAnotherWon())
             {
@@ -82,8 +83,6 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
             Ask(failover.Epoch);
         }
     }
-
-    private long ElectionTimeoutMs => Math.Min(monitor.Timings.ElectionTimeoutMs, monitor.Settings.FailoverTimeoutMs);
 
     private void Ask(long epoch)
     {

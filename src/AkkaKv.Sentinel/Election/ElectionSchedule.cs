@@ -12,6 +12,9 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
     private readonly FailoverBackOff _futile = new(monitor);
     private (long Epoch, long Until) _redisLeader;
 
+    /// <summary>The election timeout and the stagger interval, which grow while elections are lost.</summary>
+    public ElectionPacing Pacing { get; } = new(monitor);
+
     /// <summary>The next time at which an election may become due (see <see cref="IsDue"/>) merely because time has passed.</summary>
     public long NextDeadline => _candidateAt ?? (monitor.Master.IsObjectivelyDown && _notBefore > monitor.Now ? _notBefore : long.MaxValue);
 
@@ -35,7 +38,7 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
             _candidateAt = null;
             return false;
         }
-        _candidateAt ??= Math.Max(monitor.Now, _notBefore) + Rank() * monitor.Timings.ElectionStaggerMs;
+        _candidateAt ??= Math.Max(monitor.Now, _notBefore) + Rank() * Pacing.StaggerMs;
         return monitor.Now >= _candidateAt;
     }
 
@@ -51,6 +54,7 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
         _notBefore = 0;
         _replicasNotBefore = 0;
         _futile.Reset();
+        Pacing.ResetIfStale();
     }
 
     /// <summary>Postpones this sentinel's own candidacy after it has voted for another sentinel. If that candidate is a Redis Sentinel the wait is longer, because it reports no progress until it has promoted a replica.</summary>

@@ -40,6 +40,9 @@ internal sealed record ClusterOptions
 
     public bool HasQuorum { get; init; } = true;
 
+    /// <summary>No node joins a cluster, and the sentinels have no list of voters: they discover each other over RESP, as in Redis.</summary>
+    public bool AreVotersDiscovered { get; init; }
+
     /// <summary><c>appendfsync</c>; null: there is no append-only file.</summary>
     public string? AppendFsync { get; init; } = "everysec";
 

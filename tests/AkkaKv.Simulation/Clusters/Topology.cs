@@ -93,6 +93,11 @@ internal sealed class Topology
         yield return "data-dir=/data";
         yield return $"roles={List(
             Enum.GetValues<RoleSet>().Where(role => int.IsPow2((int)role) && host.Roles.HasFlag(role)).Select(role => role.ToString().ToLowerInvariant()))}";
+        if (_options.AreVotersDiscovered)
+        {
+            yield break;
+        }
+
         yield return $"cluster.host={host.Address}";
         yield return $"cluster.port={ClusterPort}";
         yield return "cluster.secret=only-for-the-simulation";
@@ -140,7 +145,7 @@ internal sealed class Topology
     private IEnumerable<string> OfSentinel(HostPlan host)
     {
         yield return $"sentinel.host={host.Address}";
-        yield return $"sentinel.voters={List(Sentinels.Select(sentinel => sentinel.Name))}";
+        yield return $"sentinel.voters={List(_options.AreVotersDiscovered ? ["*"] : Sentinels.Select(sentinel => sentinel.Name))}";
         if (_options.Layout == Layout.OneMaster)
         {
             yield return $"sentinel.masters.{SingleMasterName}.host={_hosts[0].Address}";

@@ -33,6 +33,9 @@ internal sealed class Hardware
     /// <summary>The longest time until background work, such as a write or an fsync, is done.</summary>
     public long BackgroundDelayMaxUs { get; set; } = 500;
 
+    /// <summary>The time that each work item of the thread pool takes. Small state files, such as a sentinel's votes, are fsynced there.</summary>
+    public long PoolWorkMs { get; set; }
+
     /// <summary>How long a simulated fsync blocks the process when an actor calls it. An fsync in background work blocks nothing.</summary>
     public long BlockingSyncMs { get; set; }
 }

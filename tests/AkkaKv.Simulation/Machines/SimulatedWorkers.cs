@@ -13,7 +13,7 @@ internal sealed class SimulatedWorkers(ProcessLifetime life, Hardware hardware, 
 
     public void Run(IThreadPoolWorkItem work) => Run(work.Execute);
 
-    public void Run(Action work) => Plan(random.Between(0, PoolDelayMaxUs), work);
+    public void Run(Action work) => Plan((hardware.PoolWorkMs * 1_000) + random.Between(0, PoolDelayMaxUs), work);
 
     public void RunLong(string name, Action work) => Plan(random.Between(0, hardware.BackgroundDelayMaxUs), work);
 

@@ -1,0 +1,47 @@
+namespace AkkaKv.Sentinel;
+
+/// <summary>
+/// Adapts the timing of elections to slow disks and networks. Every vote is fsynced before it is sent. If that takes longer than the configured election
+/// timeout, or than the delay between two candidacies, every election would time out or split the vote, however often it is repeated.
+/// </summary>
+internal sealed class ElectionPacing(MonitorState monitor)
+{
+    /// <summary>The limit to which the election timeout and the delay between candidacies may grow.</summary>
+    private const long GrownMaxMs = 4_000;
+
+    /// <summary>How long the grown timing outlasts a lost election while the master is up, so that a repeated planned failover can use it.</summary>
+    private const long MemoryMs = 60_000;
+
+    private long _timeoutMs;
+    private long _staggerMs;
+    private long _lostAt;
+
+    /// <summary>How long a candidate waits for its votes.</summary>
+    public long TimeoutMs => Math.Min(Math.Max(monitor.Timings.ElectionTimeoutMs, _timeoutMs), monitor.Settings.FailoverTimeoutMs);
+
+    /// <summary>The delay between the candidacies of consecutive sentinels.</summary>
+    public long StaggerMs => Math.Max(monitor.Timings.ElectionStaggerMs, _staggerMs);
+
+    /// <summary>Records an election that this sentinel lost. Its duration is a lower bound of the time that votes take.</summary>
+    /// <param name="durationMs">The time from the candidacy to the loss.</param>
+    /// <param name="wasContested">Whether another candidate got votes in the same epoch.</param>
+    public void Lost(long durationMs, bool wasContested)
+    {
+        var grownMs = Math.Min(2 * durationMs, GrownMaxMs);
+        _lostAt = monitor.Now;
+        _timeoutMs = Math.Max(_timeoutMs, grownMs);
+        if (wasContested)
+        {
+            _staggerMs = Math.Max(_staggerMs, grownMs);
+        }
+    }
+
+    /// <summary>Returns to the configured timing, unless an election was lost recently. Call it while the master is up.</summary>
+    public void ResetIfStale()
+    {
+        if (monitor.Now - _lostAt >= MemoryMs)
+        {
+            (_timeoutMs, _staggerMs) = (0, 0);
+        }
+    }
+}
