@@ -1,6 +1,9 @@
 namespace AkkaKv.Backup;
 
-/// <summary>The progress of a backup, restore or copy job. The job updates it, and the command line reads it for terminal output, JSON and metrics; both do so on the job's event loop.</summary>
+/// <summary>
+/// The progress of a backup, restore or copy job. The job updates it, and the command line reads it for terminal output, JSON and metrics; both do so on the
+/// job's event loop.
+/// </summary>
 internal sealed class JobProgress
 {
     /// <summary>The job's current phase as one lower-case word, such as "verifying" or "following".</summary>

@@ -217,7 +217,10 @@ public sealed class CommandContext
         }
     }
 
-    /// <summary>Publishes the keyspace events for a key whose whole value was overwritten. <paramref name="before"/> is the key's earlier type from <see cref="TypeAt"/>; if it is null, nothing is published.</summary>
+    /// <summary>
+    /// Publishes the keyspace events for a key whose whole value was overwritten. <paramref name="before"/> is the key's earlier type from
+    /// <see cref="TypeAt"/>; if it is null, nothing is published.
+    /// </summary>
     internal void NotifyOverwrite(Database database, ReadOnlySpan<byte> key, DataType? before)
     {
         if (before is { } type)
@@ -323,7 +326,10 @@ public sealed class CommandContext
     public void WrongSubcommand() =>
         Reply.Error($"ERR unknown subcommand or wrong number of arguments for '{ErrorText.Shown(Args[1])}'. Try {ErrorText.Container(Args)} HELP.");
 
-    /// <summary>Updates the LRU time of a written <paramref name="entry"/>. Does nothing under an LFU policy: a new entry already has its initial counter, and the lookup has already counted the access to an existing entry.</summary>
+    /// <summary>
+    /// Updates the LRU time of a written <paramref name="entry"/>. Does nothing under an LFU policy: a new entry already has its initial counter, and the
+    /// lookup has already counted the access to an existing entry.
+    /// </summary>
     public void Touch(Entry entry)
     {
         if (!Session.IsNoTouch && !Settings.MaxMemoryPolicy.CountsUses)
@@ -355,7 +361,10 @@ public sealed class CommandContext
     internal bool MayExpire(ReadOnlySpan<byte> key) =>
         Engine.ExpiresKeys(NowMs) && (Row.Has(CommandFlags.Write) && !ReadsCopy() ? Engine.Owns(key) : Engine.Expiry.Decides(key));
 
-    /// <summary>Whether the command only reads while the server is in import-mode. Such a command must not remove an expired key, because the server being imported from may already have extended its expiry.</summary>
+    /// <summary>
+    /// Whether the command only reads while the server is in import-mode. Such a command must not remove an expired key, because the server being imported from
+    /// may already have extended its expiry.
+    /// </summary>
     private bool ReadsCopy() => Settings.ImportMode && ReadOnlyCommandForms.OnlyReads(Row, Args);
 
     private bool IsOrMissing(Entry entry, DataType type)
@@ -410,7 +419,9 @@ public sealed class CommandContext
         return default;
     }
 
-    /// <summary>On a master, removes some of a hash's expired fields and returns the hash. <see cref="HashLookup.ReadHash"/> hides any expired fields that remain.</summary>
+    /// <summary>
+    /// On a master, removes some of a hash's expired fields and returns the hash. <see cref="HashLookup.ReadHash"/> hides any expired fields that remain.
+    /// </summary>
     private Entry WithoutExpiredFields(Database database, Entry entry)
     {
         if (!MayDropFields || IgnoresExpiry || NowMs <= database.NextFieldExpiryMs || !MayExpire(entry.Key))

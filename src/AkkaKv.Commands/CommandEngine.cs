@@ -295,14 +295,20 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Whether <paramref name="session"/> still has to authenticate, so that the parser applies stricter size limits.</summary>
     public bool MustAuthenticate(ClientSession session) => !session.IsAuthenticated && !Access.Default.IsOpen;
 
-    /// <summary>Prefetches into the CPU cache the memory that the next requests of <paramref name="session"/> will access. It helps only when at least two requests are pending, and changes no state.</summary>
+    /// <summary>
+    /// Prefetches into the CPU cache the memory that the next requests of <paramref name="session"/> will access. It helps only when at least two requests are
+    /// pending, and changes no state.
+    /// </summary>
     /// <param name="session">The session that sent the requests.</param>
     /// <param name="batch">The connection's pending requests.</param>
     /// <param name="first">The index of the next request.</param>
     /// <returns>The index of the request at which the caller should prefetch again, before executing it.</returns>
     public int LookAhead(ClientSession session, RequestBatch batch, int first) => _lookAhead.At(Store[session.DatabaseIndex], session.Commands, batch, first);
 
-    /// <summary>Prefetches the keys of requests from several connections, which all use the database of <paramref name="session"/>. Takes at most as many requests as <see cref="UpcomingRequests"/> holds.</summary>
+    /// <summary>
+    /// Prefetches the keys of requests from several connections, which all use the database of <paramref name="session"/>. Takes at most as many requests as
+    /// <see cref="UpcomingRequests"/> holds.
+    /// </summary>
     public void LookAhead(ClientSession session, ReadOnlySpan<Arguments> requests) => _lookAhead.At(Store[session.DatabaseIndex], session.Commands, requests);
 
     /// <inheritdoc cref="Execution.RequestPrefetcher.AtKeys"/>
@@ -345,7 +351,8 @@ public sealed class CommandEngine : IDisposable
             traffic.ReplyBytes += Math.Max(0, session.Output.Length - replied);
             if (AwaitedKeys.HasReady)
             {
-                // Add the command's run time to the clock, which is frozen during a transaction or script. A key that expired meanwhile must not be used to serve a blocked client.
+                // Add the command's run time to the clock, which is frozen during a transaction or script. A key that expired meanwhile must not be used to
+                // serve a blocked client.
                 ServeAwaitedKeys(nowMs + _runner.ElapsedMs);
             }
 

@@ -16,7 +16,10 @@ internal static class ClusterMembershipSettingsLayer
     /// <summary>The distance from a data node's port to its sentinel's port, as with Redis's 6379 and 26379.</summary>
     private const int ToSentinelPort = 20_000;
 
-    /// <summary>Overrides the given settings with those derived from the cluster config file. Returns the node's cluster membership, or a pending membership if it has not joined a cluster yet; both are null if no such file is configured.</summary>
+    /// <summary>
+    /// Overrides the given settings with those derived from the cluster config file. Returns the node's cluster membership, or a pending membership if it has
+    /// not joined a cluster yet; both are null if no such file is configured.
+    /// </summary>
     public static (ClusterMembership? Member, PendingClusterMembership? Awaited) Apply(IDisk disk, SettingsLayer effective, List<string> problems)
     {
         if (TextOf(effective, FileAt) is not { Length: > 0 } name || problems.Count > 0)

@@ -52,7 +52,10 @@ internal static class ConfigRewriteLayer
         return (standing, overruled);
     }
 
-    /// <summary>Removes the settings saved by CONFIG REWRITE that a configuration change has overridden; otherwise they would apply again if the change were reverted. The caller must hold the state directory's lock.</summary>
+    /// <summary>
+    /// Removes the settings saved by CONFIG REWRITE that a configuration change has overridden; otherwise they would apply again if the change were reverted.
+    /// The caller must hold the state directory's lock.
+    /// </summary>
     public static void Drop(IDisk disk, string directory, IReadOnlyList<string> overruled, ILogger log)
     {
         if (overruled.Count == 0)

@@ -36,7 +36,10 @@ internal static class EffectiveConfiguration
         Close(open, 0, output);
     }
 
-    /// <summary>Orders the settings for output. Each section's settings stay together, in the order of reference.conf, and settings that only other files define come at the end of their section.</summary>
+    /// <summary>
+    /// Orders the settings for output. Each section's settings stay together, in the order of reference.conf, and settings that only other files define come at
+    /// the end of their section.
+    /// </summary>
     private static IEnumerable<KeyValuePair<string, (SettingEntry Entry, SettingSource Source)>> Grouped(SettingsLayer effective)
     {
         var rank = new Dictionary<string, int>(StringComparer.Ordinal);

@@ -4,7 +4,11 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>Reads settings from environment variables. A variable's name is AKKAKV_ followed by the setting's path in capitals, without the leading <c>akkakv.</c> and with underscores for dots and dashes: <c>akkakv.replication.backlog-size</c> is AKKAKV_REPLICATION_BACKLOG_SIZE. A watched master's settings use AKKAKV_SENTINEL_MASTERS_NAME_KEY, where NAME selects a matching master in the configuration files, or else gives the master's name in lower case.</summary>
+/// <summary>
+/// Reads settings from environment variables. A variable's name is AKKAKV_ followed by the setting's path in capitals, without the leading <c>akkakv.</c> and
+/// with underscores for dots and dashes: <c>akkakv.replication.backlog-size</c> is AKKAKV_REPLICATION_BACKLOG_SIZE. A watched master's settings use
+/// AKKAKV_SENTINEL_MASTERS_NAME_KEY, where NAME selects a matching master in the configuration files, or else gives the master's name in lower case.
+/// </summary>
 internal static partial class EnvironmentLayer
 {
     private const string Prefix = "AKKAKV_";

@@ -83,7 +83,9 @@ internal sealed class NodeProcess : INodeListener
         _shell.OnExited(ProcessExit.WrongConfiguration);
     }
 
-    /// <summary>Starts the node. Returns false if files that the configuration depends on have changed, so that the caller must reload it and try again.</summary>
+    /// <summary>
+    /// Starts the node. Returns false if files that the configuration depends on have changed, so that the caller must reload it and try again.
+    /// </summary>
     private bool TryStart(RunningNodeHandles life, LoadedConfiguration configuration)
     {
         NodeSettings settings = life.Settings;

@@ -26,7 +26,8 @@ internal sealed class SettingLocations(IDisk disk)
 
     private void Add(string path, string where)
     {
-        // A HOCON path such as a.b.c also defines its parents a and a.b, so record this line for them too. A later explicit definition of a parent replaces that location.
+        // A HOCON path such as a.b.c also defines its parents a and a.b, so record this line for them too. A later explicit definition of a parent replaces
+        // that location.
         for (int dot = path.IndexOf('.'); dot >= 0; dot = path.IndexOf('.', dot + 1))
         {
             Lines.TryAdd(path[..dot], where);

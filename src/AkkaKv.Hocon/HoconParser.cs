@@ -289,7 +289,8 @@ public sealed class HoconParser
             }
             comma = false;
             var element = new HoconValue();
-            // An object inside an array cannot be addressed by a path, so it is parsed without one. Other elements get the path of the field that holds the array, because a substitution in them may refer to that field.
+            // An object inside an array cannot be addressed by a path, so it is parsed without one. Other elements get the path of the field that holds the
+            // array, because a substitution in them may refer to that field.
             if (_in.Current == '{')
             {
                 ParseValue(element, field, null);

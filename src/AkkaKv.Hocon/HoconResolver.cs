@@ -107,7 +107,10 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
         _unfinished.Remove(substitution);
     }
 
-    /// <summary>Whether a HOCON value refers, directly or indirectly, to a substitution that satisfies the predicate. Object fields are not followed, because they are allowed to refer to each other.</summary>
+    /// <summary>
+    /// Whether a HOCON value refers, directly or indirectly, to a substitution that satisfies the predicate. Object fields are not followed, because they are
+    /// allowed to refer to each other.
+    /// </summary>
     private static bool LeadsTo(HoconValue value, Predicate<HoconSubstitution> isIt)
     {
         var seen = new HashSet<HoconValue>();
@@ -210,7 +213,8 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
                     break;
             }
         }
-        // Also check the value that this HOCON field had before it was redefined. That value applies if the optional substitutions resolved to nothing, and is merged in if the new value is an object.
+        // Also check the value that this HOCON field had before it was redefined. That value applies if the optional substitutions resolved to nothing, and is
+        // merged in if the new value is an object.
         if (value is { OnlyFoundNothing: true, Prior: { } hidden })
         {
             Check(hidden, via ?? First(value));

@@ -28,7 +28,10 @@ public class HoconSubstitution : IHoconElement, IMightBeAHoconObject
     /// <summary>Line and column of the dollar sign, for errors; 1-based.</summary>
     internal (int Line, int Column) Position { get; init; }
 
-    /// <summary>The HOCON field whose value contains this substitution; needed to resolve a self-reference such as <c>a = ${a} …</c> to the field's earlier value. Null inside an object that is an array element.</summary>
+    /// <summary>
+    /// The HOCON field whose value contains this substitution; needed to resolve a self-reference such as <c>a = ${a} …</c> to the field's earlier value. Null
+    /// inside an object that is an array element.
+    /// </summary>
     internal HoconValue? Field { get; init; }
 
     /// <summary>The absolute path of <see cref="Field"/>.</summary>

@@ -27,7 +27,10 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>True if an element is a substitution.</summary>
     internal bool HasSubstitution => Values.Exists(v => v is HoconSubstitution);
 
-    /// <summary>The HOCON type shared by the value's concatenated elements, or <c>Mixture</c> if they differ. Each element's type is computed only once, because a chain of substitutions would otherwise take exponential time.</summary>
+    /// <summary>
+    /// The HOCON type shared by the value's concatenated elements, or <c>Mixture</c> if they differ. Each element's type is computed only once, because a chain
+    /// of substitutions would otherwise take exponential time.
+    /// </summary>
     internal HoconKind Kind
     {
         get
@@ -231,7 +234,9 @@ public class HoconValue : IMightBeAHoconObject
         return added;
     }
 
-    /// <summary>Whether the HOCON value consists only of optional substitutions whose paths are undefined, and the field has no previous value to fall back on.</summary>
+    /// <summary>
+    /// Whether the HOCON value consists only of optional substitutions whose paths are undefined, and the field has no previous value to fall back on.
+    /// </summary>
     internal bool IsNothing => OnlyFoundNothing && (Prior is null || Prior.IsNothing);
 
     /// <summary>Whether the HOCON value consists only of optional substitutions (<c>${?path}</c>) whose paths are undefined.</summary>

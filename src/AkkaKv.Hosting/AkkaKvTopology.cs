@@ -134,7 +134,9 @@ public sealed class AkkaKvTopology : IAsyncDisposable
 
     private static Task StopAsync(IEnumerable<AkkaKvServer> servers) => Task.WhenAll(servers.Select(server => server.DisposeAsync().AsTask()));
 
-    /// <summary>Polls a node's status report until the condition holds. Polling is needed because a node raises no event when it discovers another node.</summary>
+    /// <summary>
+    /// Polls a node's status report until the condition holds. Polling is needed because a node raises no event when it discovers another node.
+    /// </summary>
     private static async Task WaitAsync(AkkaKvServer node, Func<NodeReport, bool> isReady, CancellationToken cancellationToken)
     {
         while (!isReady(await node.InspectAsync().ConfigureAwait(false)))

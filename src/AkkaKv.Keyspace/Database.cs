@@ -65,7 +65,10 @@ public sealed class Database
     /// <summary>Bytes of native memory in use by this database.</summary>
     public long UsedMemory => Contents.UsedBytes;
 
-    /// <summary>The size in bytes of the bucket arrays of the database's hash table. It excludes overflow buckets, which add about an eighth and are counted as data memory.</summary>
+    /// <summary>
+    /// The size in bytes of the bucket arrays of the database's hash table. It excludes overflow buckets, which add about an eighth and are counted as data
+    /// memory.
+    /// </summary>
     public long TableMemory => Contents.Table.ArrayBytes;
 
     /// <summary>Bytes of the index of expiries.</summary>
@@ -83,7 +86,10 @@ public sealed class Database
     /// <summary>Raised for each new key, before its value is complete. Overwriting a value does not raise it; a rename raises it for the new name.</summary>
     public event KeyAddedHandler? KeyAdded;
 
-    /// <summary>Raised instead of <see cref="KeyAdded"/> when a key's value is replaced, that is, for the first key added after <see cref="RemoveToReplace"/>. The new value is not complete yet.</summary>
+    /// <summary>
+    /// Raised instead of <see cref="KeyAdded"/> when a key's value is replaced, that is, for the first key added after <see cref="RemoveToReplace"/>. The new
+    /// value is not complete yet.
+    /// </summary>
     public event KeyReplacedHandler? KeyReplaced;
 
     /// <summary>Suppresses <see cref="KeyAdded"/> while set, for keys that are hidden from clients.</summary>
@@ -378,7 +384,10 @@ public sealed class Database
     /// </summary>
     public void DeferExpiry(Entry entry) => Contents.Expiry.Defer(entry.Block);
 
-    /// <summary>Postpones the expiry of a hash's fields by moving the hash to the end of the queue that <see cref="NextExpiringHash"/> reads. <see cref="DeferExpiry"/> does the same for a key's own expiry.</summary>
+    /// <summary>
+    /// Postpones the expiry of a hash's fields by moving the hash to the end of the queue that <see cref="NextExpiringHash"/> reads. <see cref="DeferExpiry"/>
+    /// does the same for a key's own expiry.
+    /// </summary>
     public void DeferFieldExpiry(ReadOnlySpan<byte> key) => Contents.ExpiringHashes.Defer(key);
 
     /// <summary>

@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>Like <see cref="KeyPrefetch"/>, but for the elements of one large hash, set or sorted set: loads the elements that the next commands will use into the CPU cache together. Call <c>TryAdd</c> for each element, then <c>Load</c>. Prefetching never affects results.</summary>
+/// <summary>
+/// Like <see cref="KeyPrefetch"/>, but for the elements of one large hash, set or sorted set: loads the elements that the next commands will use into the CPU
+/// cache together. Call <c>TryAdd</c> for each element, then <c>Load</c>. Prefetching never affects results.
+/// </summary>
 public sealed unsafe class ElementPrefetch
 {
     /// <summary>The most elements that are worth prefetching together.</summary>
@@ -28,7 +31,10 @@ public sealed unsafe class ElementPrefetch
         return table != null && table->Count >= ElementsWorthLoading;
     }
 
-    /// <summary>Adds a collection element, which need not exist, to the prefetch batch and prefetches its hash bucket. Returns false and does nothing if the batch already has <see cref="ElementsMax"/> elements.</summary>
+    /// <summary>
+    /// Adds a collection element, which need not exist, to the prefetch batch and prefetches its hash bucket. Returns false and does nothing if the batch
+    /// already has <see cref="ElementsMax"/> elements.
+    /// </summary>
     public bool TryAdd(Database database, Entry entry, ReadOnlySpan<byte> element)
     {
         if (_count == _hashes.Length)

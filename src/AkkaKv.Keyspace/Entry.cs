@@ -101,7 +101,9 @@ public readonly unsafe struct Entry
     }
 }
 
-/// <summary>A callback for each key that an iteration over a database visits. It must not change the database, unless the iterating method explicitly allows that.</summary>
+/// <summary>
+/// A callback for each key that an iteration over a database visits. It must not change the database, unless the iterating method explicitly allows that.
+/// </summary>
 /// <param name="state">The state that the caller passed to the iteration.</param>
 /// <param name="entry">The key and value being visited; valid only until the callback returns.</param>
 public delegate void EntryVisitor<TState>(ref TState state, Entry entry)

@@ -36,7 +36,8 @@ internal readonly unsafe struct EntryBlock
     private const byte ExpirySpaceFlag = 1;
     private const byte WideFlag = 2;
 
-    // An entry's header has a short and a wide form. The masks for the LongKey and Outlined flags include the Wide flag, because in the short form their bits hold the size of the entry's memory block.
+    // An entry's header has a short and a wide form. The masks for the LongKey and Outlined flags include the Wide flag, because in the short form their bits
+    // hold the size of the entry's memory block.
     private const byte LongKeyFlags = WideFlag | 4;
     private const byte OutlinedFlags = WideFlag | 8;
     private const byte NarrowSizeMask = 0xFC;

@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>Prefetches the memory for a batch of key lookups into the CPU cache, before the lookups run one by one. In a database larger than the cache, a lookup mostly waits for memory. Add the keys first, then call <c>Load</c>. Prefetching never affects results.</summary>
+/// <summary>
+/// Prefetches the memory for a batch of key lookups into the CPU cache, before the lookups run one by one. In a database larger than the cache, a lookup mostly
+/// waits for memory. Add the keys first, then call <c>Load</c>. Prefetching never affects results.
+/// </summary>
 public sealed class KeyPrefetch
 {
     /// <summary>How many keys are worth prefetching together: their cache lines must still be in L1 when they are used.</summary>

@@ -71,7 +71,10 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
     /// <inheritdoc/>
     public override Span<byte> GetSpan() => new(LargeBlock.Content(_block), Length + LineEndLength);
 
-    /// <summary>Adds a reference to the buffer so that it is not freed; its memory never moves, so no real pinning is needed. The caller is about to write to it, starting at <paramref name="elementIndex"/>.</summary>
+    /// <summary>
+    /// Adds a reference to the buffer so that it is not freed; its memory never moves, so no real pinning is needed. The caller is about to write to it,
+    /// starting at <paramref name="elementIndex"/>.
+    /// </summary>
     /// <exception cref="ObjectDisposedException">The last reference was already released.</exception>
     public override MemoryHandle Pin(int elementIndex = 0)
     {
@@ -88,7 +91,10 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
     /// <inheritdoc/>
     public override void Unpin() => Release();
 
-    /// <summary>Whether <paramref name="bytes"/> covers exactly the value in this receive buffer (same address and length), and no key store has taken ownership of the memory yet.</summary>
+    /// <summary>
+    /// Whether <paramref name="bytes"/> covers exactly the value in this receive buffer (same address and length), and no key store has taken ownership of the
+    /// memory yet.
+    /// </summary>
     internal bool Holds(ReadOnlySpan<byte> bytes) =>
         _block != null && bytes.Length == Length && Unsafe.AreSame(ref MemoryMarshal.GetReference(bytes), ref *LargeBlock.Content(_block));
 

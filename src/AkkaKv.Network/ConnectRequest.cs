@@ -23,6 +23,9 @@ public sealed record ConnectRequest(string Host, int Port, TlsContext? Tls = nul
     /// </summary>
     public bool SharesAcceptedThreads { get; init; }
 
-    /// <summary>Marks a long-lived connection, which is opened rarely enough that connecting may occupy a thread. As with <see cref="SharesAcceptedThreads"/>, the socket is then served by the same I/O threads as incoming connections, but host names and a <see cref="Source"/> address are supported too.</summary>
+    /// <summary>
+    /// Marks a long-lived connection, which is opened rarely enough that connecting may occupy a thread. As with <see cref="SharesAcceptedThreads"/>, the
+    /// socket is then served by the same I/O threads as incoming connections, but host names and a <see cref="Source"/> address are supported too.
+    /// </summary>
     public bool IsLongLived { get; init; }
 }

@@ -59,7 +59,9 @@ public abstract class ConnectedSocket : IDisposable
     /// <summary>Creates the I/O implementation for this socket. Called at most once.</summary>
     internal abstract SocketIo CreateIo(ISocketIoOwner owner);
 
-    /// <summary>Holds back further output on the socket until it is closed, so that the peer receives the last bytes together with the end of the TCP stream.</summary>
+    /// <summary>
+    /// Holds back further output on the socket until it is closed, so that the peer receives the last bytes together with the end of the TCP stream.
+    /// </summary>
     internal abstract void HoldOutputUntilClosed();
 
     /// <summary>Shuts down both directions of the socket; the peer still receives the data already sent.</summary>

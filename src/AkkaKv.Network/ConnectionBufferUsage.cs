@@ -32,7 +32,10 @@ internal struct ConnectionBufferUsage(TrafficCounters counters)
         _reported = held;
     }
 
-    /// <summary>Like <see cref="Report"/>, but does nothing unless the node's counters already include buffer memory of this connection. That avoids counting memory that may be freed again right away.</summary>
+    /// <summary>
+    /// Like <see cref="Report"/>, but does nothing unless the node's counters already include buffer memory of this connection. That avoids counting memory
+    /// that may be freed again right away.
+    /// </summary>
     public void ReportIfCounted()
     {
         if (_reported > 0)

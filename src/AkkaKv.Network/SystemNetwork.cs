@@ -61,7 +61,9 @@ public sealed class SystemNetwork : INetwork
         }
     }
 
-    /// <summary>Runs the work on the thread pool and passes its result to the callback, so the callback never runs while the caller still holds its locks.</summary>
+    /// <summary>
+    /// Runs the work on the thread pool and passes its result to the callback, so the callback never runs while the caller still holds its locks.
+    /// </summary>
     private static void Report<T>(Func<Task<T>> work, Action<T> done) => _ = Task.Run(async () => done(await work().ConfigureAwait(false)));
 
     private static async Task<ConnectResult> ConnectAsync(ConnectRequest request)

@@ -17,7 +17,10 @@ public sealed class SystemSocket : ConnectedSocket
     private readonly TlsSession? _clientTls;
     private readonly TlsContext? _serverTls;
 
-    /// <summary>Whether .NET already polls this socket, as it does from the socket's first asynchronous operation on. Polling it on our own threads as well would only waste time.</summary>
+    /// <summary>
+    /// Whether .NET already polls this socket, as it does from the socket's first asynchronous operation on. Polling it on our own threads as well would only
+    /// waste time.
+    /// </summary>
     private readonly bool _isWatched;
 
     private SystemSocket(Socket socket, TlsSession? clientTls, TlsContext? serverTls, bool isWatched) =>
@@ -86,7 +89,9 @@ public sealed class SystemSocket : ConnectedSocket
     /// <summary>Takes over a socket that has connected asynchronously, and its TLS session if it has one.</summary>
     public static SystemSocket Outgoing(Socket socket, TlsSession? tls) => new(socket, tls, null, isWatched: true);
 
-    /// <summary>Wraps an outgoing socket that was connected by a blocking call. Such a socket can be served by the same I/O threads as accepted sockets.</summary>
+    /// <summary>
+    /// Wraps an outgoing socket that was connected by a blocking call. Such a socket can be served by the same I/O threads as accepted sockets.
+    /// </summary>
     internal static SystemSocket Unwatched(Socket socket) => new(socket, null, null, isWatched: false);
 
     /// <summary>An outgoing connection as a stream, for callers that use no <see cref="TcpConnection"/>. This object still owns the socket.</summary>

@@ -128,7 +128,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>New input has arrived. Returns true to receive more at once, false if <see cref="ContinueReceiving"/> will be called later.</summary>
     protected abstract bool OnInput();
 
-    /// <summary>Called when input has filled the memory that was passed to <c>ReceiveElsewhere</c>. Returns whether to keep receiving, like <see cref="OnInput"/>.</summary>
+    /// <summary>
+    /// Called when input has filled the memory that was passed to <c>ReceiveElsewhere</c>. Returns whether to keep receiving, like <see cref="OnInput"/>.
+    /// </summary>
     protected virtual bool OnReceivedElsewhere() => true;
 
     /// <summary>Called when all of the peer's input has been received. The peer may still be reading.</summary>
@@ -137,7 +139,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>Called once when the connection has been closed, by either side.</summary>
     protected abstract void OnClosed();
 
-    /// <summary>Called when the peer closes its side of the connection while receiving is paused; see <see cref="HasPeerEnded"/>. Called at most once, on the socket's thread.</summary>
+    /// <summary>
+    /// Called when the peer closes its side of the connection while receiving is paused; see <see cref="HasPeerEnded"/>. Called at most once, on the socket's
+    /// thread.
+    /// </summary>
     protected virtual void OnPeerEnded()
     {
     }
@@ -230,7 +235,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         return true;
     }
 
-    /// <summary>The output buffer that is about to be sent after <see cref="Enqueue"/> has returned true. The caller of that method may still modify it until it calls <see cref="SendLoop"/>.</summary>
+    /// <summary>
+    /// The output buffer that is about to be sent after <see cref="Enqueue"/> has returned true. The caller of that method may still modify it until it calls
+    /// <see cref="SendLoop"/>.
+    /// </summary>
     protected OutputBuffer Enqueued => _sending;
 
     /// <summary>Switches the traffic counters to which this connection's buffer memory is reported.</summary>
@@ -256,7 +264,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         Close();
     }
 
-    /// <summary>Delays further output until the connection closes, so that the client receives the output and the close together. A client that checks for a close then sees it before sending another request, which would be lost.</summary>
+    /// <summary>
+    /// Delays further output until the connection closes, so that the client receives the output and the close together. A client that checks for a close then
+    /// sees it before sending another request, which would be lost.
+    /// </summary>
     protected void HoldForEnd() => _socket.HoldOutputUntilClosed();
 
     /// <summary>Whether input has arrived that <see cref="OnInput"/> has not consumed. Call it only while no receive is running.</summary>
@@ -292,7 +303,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         OnClosed();
     }
 
-    /// <summary>Redirects input into <paramref name="memory"/> until it is full, starting with the bytes already in the receive buffer from index <paramref name="from"/> on. Call it from <see cref="OnInput"/>. The memory is pinned while it is written; if pinning fails, the connection ends.</summary>
+    /// <summary>
+    /// Redirects input into <paramref name="memory"/> until it is full, starting with the bytes already in the receive buffer from index
+    /// <paramref name="from"/> on. Call it from <see cref="OnInput"/>. The memory is pinned while it is written; if pinning fails, the connection ends.
+    /// </summary>
     protected void ReceiveElsewhere(Memory<byte> memory, int from)
     {
         _elsewhereBytes = InputEnd - from;
@@ -305,7 +319,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         _elsewhere = memory[_elsewhereBytes..];
     }
 
-    /// <summary>Stops counting, in this connection's buffer memory, the bytes that were received directly into memory supplied by the subclass. Call it only while no receive is running.</summary>
+    /// <summary>
+    /// Stops counting, in this connection's buffer memory, the bytes that were received directly into memory supplied by the subclass. Call it only while no
+    /// receive is running.
+    /// </summary>
     protected void ForgetElsewhere()
     {
         _elsewhereBytes = 0;
@@ -503,7 +520,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         InputEnd = unread;
     }
 
-    /// <summary>Sends until the send queue is empty or the socket's buffer is full. Only one thread may send at a time; see <see cref="Enqueue"/> for which.</summary>
+    /// <summary>
+    /// Sends until the send queue is empty or the socket's buffer is full. Only one thread may send at a time; see <see cref="Enqueue"/> for which.
+    /// </summary>
     protected void SendLoop()
     {
         int sent;

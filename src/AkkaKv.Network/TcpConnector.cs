@@ -124,7 +124,9 @@ public static class TcpConnector
         }
     }
 
-    /// <summary>Returns the first of the running connection attempts to finish; null if none finishes before it is time to try the host's next address.</summary>
+    /// <summary>
+    /// Returns the first of the running connection attempts to finish; null if none finishes before it is time to try the host's next address.
+    /// </summary>
     private static async Task<Task<Socket>?> FirstOfAsync(List<Task<Socket>> attempts)
     {
         var first = Task.WhenAny(attempts);

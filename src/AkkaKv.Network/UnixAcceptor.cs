@@ -12,7 +12,10 @@ internal sealed class UnixAcceptor : IListener
     private readonly Socket _listener;
     private readonly Action<Socket> _accepted;
 
-    /// <summary>Creates the Unix socket's file and listens on it; connections are accepted after <see cref="Start"/>. A stale socket file left by a process that has ended is replaced.</summary>
+    /// <summary>
+    /// Creates the Unix socket's file and listens on it; connections are accepted after <see cref="Start"/>. A stale socket file left by a process that has
+    /// ended is replaced.
+    /// </summary>
     /// <param name="path">The path of the Unix socket's file.</param>
     /// <param name="permissions">The file's permissions; a client needs write permission to connect. None: the default for a new file (umask).</param>
     /// <param name="group">The socket file's group, by name or number; empty: the default for a new file.</param>

@@ -19,7 +19,10 @@ public interface IActorWorkScheduler
 /// <summary>Timer helpers for state machines that report the time at which they must next be run.</summary>
 public static class ActorWorkSchedulerExtensions
 {
-    /// <summary>Schedules the work for a deadline given in milliseconds, with a delay of at least one millisecond. A deadline of <see cref="long.MaxValue"/> cancels the timer.</summary>
+    /// <summary>
+    /// Schedules the work for a deadline given in milliseconds, with a delay of at least one millisecond. A deadline of <see cref="long.MaxValue"/> cancels the
+    /// timer.
+    /// </summary>
     public static void SetDeadline(this IActorWorkScheduler turns, string name, long deadlineMs, long nowMs, Action work)
     {
         if (deadlineMs == long.MaxValue)

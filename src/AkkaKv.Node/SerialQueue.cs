@@ -2,7 +2,9 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node;
 
-/// <summary>Runs queued actions one at a time, in order. It protects state that no actor can own, because that state outlives the actor systems. Thread-safe.</summary>
+/// <summary>
+/// Runs queued actions one at a time, in order. It protects state that no actor can own, because that state outlives the actor systems. Thread-safe.
+/// </summary>
 /// <param name="workers">The worker threads that run the queued actions, so that an action never runs inside <see cref="Post"/>.</param>
 /// <param name="failed">Receives the exception that a queued action throws, before the next action runs.</param>
 public sealed class SerialQueue(IWorkers workers, Action<Exception> failed)

@@ -14,7 +14,10 @@ public struct DataDigest
 {
     private ValueDigest _digest;
 
-    /// <summary>Computes the DEBUG DIGEST of all databases; forty zeros if they are empty. With <paramref name="shortestScores"/>, sorted set scores are formatted so that the digest matches Redis 7.2 and later.</summary>
+    /// <summary>
+    /// Computes the DEBUG DIGEST of all databases; forty zeros if they are empty. With <paramref name="shortestScores"/>, sorted set scores are formatted so
+    /// that the digest matches Redis 7.2 and later.
+    /// </summary>
     public static string Of(Store store, bool shortestScores = false)
     {
         var all = default(DataDigest);

@@ -37,7 +37,8 @@ public static class ContainerMemory
                 continue;
             }
 
-            // Resolve the process's cgroup path relative to the mount's root, because a container may have only its own subtree of the cgroup hierarchy mounted.
+            // Resolve the process's cgroup path relative to the mount's root, because a container may have only its own subtree of the cgroup hierarchy
+            // mounted.
             var (rootNames, names) = (SplitPath(root.Replace(@"\040", " ").Replace(@"\134", @"\")), SplitPath(group));
             if (!names.Take(rootNames.Length).SequenceEqual(rootNames))
             {

@@ -7,7 +7,11 @@ namespace AkkaKv.Platform;
 /// Shows that a process is alive by a beacon, a name that the kernel holds until the process ends. On Linux it is a datagram socket with an abstract Unix
 /// address, visible within one network namespace; other systems have no beacons.
 /// </summary>
-/// <remarks>A liveness beacon's abstract socket address is not a file, so nobody can delete it, and firewalls do not affect it. A process id would not work instead: ids are reused, and the same id means a different process in each container. The socket's descriptor is never closed, and is not wrapped in a handle that a finalizer could close.</remarks>
+/// <remarks>
+/// A liveness beacon's abstract socket address is not a file, so nobody can delete it, and firewalls do not affect it. A process id would not work instead: ids
+/// are reused, and the same id means a different process in each container. The socket's descriptor is never closed, and is not wrapped in a handle that a
+/// finalizer could close.
+/// </remarks>
 public sealed partial class SystemLivenessBeacons : IProcessLivenessBeacons
 {
     private const int NameLength = 32;

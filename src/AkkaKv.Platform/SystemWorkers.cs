@@ -24,7 +24,9 @@ public sealed class SystemWorkers : IWorkers
     public void Run(Action work) => ThreadPool.UnsafeQueueUserWorkItem(static work => work(), work, preferLocal: false);
 
     /// <inheritdoc/>
-    /// <remarks>If the operating system cannot create a thread, because it is out of file descriptors or at its process limit, the work runs on the thread pool instead.</remarks>
+    /// <remarks>
+    /// If the operating system cannot create a thread, because it is out of file descriptors or at its process limit, the work runs on the thread pool instead.
+    /// </remarks>
     public void RunLong(string name, Action work)
     {
         try

@@ -5,10 +5,15 @@ namespace AkkaKv.Protocol;
 /// <summary>An argument's offset and length, relative to the first byte of its request.</summary>
 internal readonly record struct ArgumentRange(int Offset, int Length)
 {
-    /// <summary>The special offset of an argument whose bytes are in a separate buffer rather than the connection's receive buffer. The argument's address is stored in an extra entry after the request's argument ranges.</summary>
+    /// <summary>
+    /// The special offset of an argument whose bytes are in a separate buffer rather than the connection's receive buffer. The argument's address is stored in
+    /// an extra entry after the request's argument ranges.
+    /// </summary>
     public const int Elsewhere = -1;
 
-    /// <summary>Stores a 64-bit address in a range's two 32-bit fields. Used for an argument whose bytes were received outside the normal receive buffer.</summary>
+    /// <summary>
+    /// Stores a 64-bit address in a range's two 32-bit fields. Used for an argument whose bytes were received outside the normal receive buffer.
+    /// </summary>
     public static ArgumentRange OfAddress(nint address) => new((int)address, (int)((long)address >> 32));
 
     /// <summary>The address that was passed to <see cref="OfAddress"/>.</summary>
@@ -84,7 +89,10 @@ public struct Arguments
     /// <summary>A view of the request that starts at argument <paramref name="index"/>.</summary>
     public readonly Arguments From(int index) => new(_buffer, _ranges, _first + index, Count - index, _start, rawLength: 0);
 
-    /// <summary>Copies another request into this struct; use it instead of assignment when the struct is a field of a heap object. It skips array references that are unchanged, as they usually are within a batch, and so avoids the garbage collector's write barrier.</summary>
+    /// <summary>
+    /// Copies another request into this struct; use it instead of assignment when the struct is a field of a heap object. It skips array references that are
+    /// unchanged, as they usually are within a batch, and so avoids the garbage collector's write barrier.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Assign(in Arguments other)
     {

@@ -43,7 +43,10 @@ public static class DoubleReader
         return Read(text, out value, out bool outOfRange) == text.Length && !outOfRange && !double.IsNaN(value);
     }
 
-    /// <summary>Whether all Redis-compatible servers parse this valid number the same way. Servers that do not use strtod treat hexadecimal numbers, leading blanks, zero bytes and empty text differently.</summary>
+    /// <summary>
+    /// Whether all Redis-compatible servers parse this valid number the same way. Servers that do not use strtod treat hexadecimal numbers, leading blanks,
+    /// zero bytes and empty text differently.
+    /// </summary>
     public static bool IsPortable(ReadOnlySpan<byte> text) => !text.IsEmpty && !IsBlank(text[0]) && !text.ContainsAny((byte)'x', (byte)'X', (byte)0);
 
     /// <summary>Parses the longest prefix that is a number. Returns its length, or 0 if there is none.</summary>
@@ -178,7 +181,8 @@ public static class DoubleReader
             exponent += ReadExponent(text.Slice(at + 1, exponentLength - 1));
         }
 
-        // Set the mantissa's lowest bit if nonzero digits were dropped. The 64-bit mantissa has more precision than a double, so the conversion then rounds once and correctly.
+        // Set the mantissa's lowest bit if nonzero digits were dropped. The 64-bit mantissa has more precision than a double, so the conversion then rounds
+        // once and correctly.
         value = Math.ScaleB((double)(mantissa | (hasMore ? 1ul : 0)), exponent);
         outOfRange = double.IsInfinity(value) || (value == 0 && mantissa != 0);
         return at + exponentLength;

@@ -20,7 +20,8 @@ internal static class Grisu
     private const int PowerStep = 8;
     private const int PowerCount = 87;
 
-    // The smallest and largest number of fractional bits that a double may have after scaling by a power of ten. In the Grisu paper these are gamma and alpha, negated.
+    // The smallest and largest number of fractional bits that a double may have after scaling by a power of ten. In the Grisu paper these are gamma and alpha,
+    // negated.
     private const int ScaledBitsMin = 32;
     private const int ScaledBitsMax = 60;
 
@@ -48,7 +49,8 @@ internal static class Grisu
         ulong power = Powers[index].Significand;
         exponent = -(FirstPower + (index * PowerStep));
 
-        // Each scaled bound may be off by one after rounding, so narrow the interval by one at both ends. Every number in it then still parses back to the same double.
+        // Each scaled bound may be off by one after rounding, so narrow the interval by one at both ends. Every number in it then still parses back to the same
+        // double.
         ulong upper = Multiply(exact + halfGap, power) - 1;
         ulong lower = Multiply(exact - lowerGap, power) + 1;
         return Shorten(upper, upper - lower, upper - Multiply(exact, power), ScaledBits(binaryExponent, index), ref exponent);
@@ -92,7 +94,10 @@ internal static class Grisu
         return digits;
     }
 
-    /// <summary>Chooses the cached power of ten by which Grisu scales a double with this binary exponent. Where two powers would do, it must choose the same one as Redis, because the choice affects the last digit of some values.</summary>
+    /// <summary>
+    /// Chooses the cached power of ten by which Grisu scales a double with this binary exponent. Where two powers would do, it must choose the same one as
+    /// Redis, because the choice affects the last digit of some values.
+    /// </summary>
     private static int PowerFor(int binaryExponent)
     {
         int index = ((int)(-(binaryExponent + PowerCount) * DigitsPerBit) - FirstPower) / PowerStep;

@@ -134,7 +134,9 @@ public static class LargeArrayPool
     {
         public readonly Stack<byte[]> Arrays = new();
 
-        /// <summary>The fewest arrays that this bucket of the pool has held since the last cleanup, which is how many stayed unused; 0 for a new bucket.</summary>
+        /// <summary>
+        /// The fewest arrays that this bucket of the pool has held since the last cleanup, which is how many stayed unused; 0 for a new bucket.
+        /// </summary>
         public int Least;
     }
 }

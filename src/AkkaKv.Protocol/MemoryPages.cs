@@ -8,7 +8,10 @@ internal static class MemoryPages
     /// <summary>MADV_DONTNEED: the pages are zero when they are touched next.</summary>
     private const int DontNeed = 4;
 
-    /// <summary>On Linux, returns to the operating system the memory pages that lie entirely inside an address range. Partly covered pages at either end are kept, because they also hold object headers and neighbouring objects.</summary>
+    /// <summary>
+    /// On Linux, returns to the operating system the memory pages that lie entirely inside an address range. Partly covered pages at either end are kept,
+    /// because they also hold object headers and neighbouring objects.
+    /// </summary>
     public static void Release(long start, int length)
     {
         long page = Environment.SystemPageSize;

@@ -4,7 +4,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>A pooled block of native memory that holds part of the replication stream. With pinned managed arrays instead, filling the backlog would cause two full garbage collections, and a lagging replica would cause more.</summary>
+/// <summary>
+/// A pooled block of native memory that holds part of the replication stream. With pinned managed arrays instead, filling the backlog would cause two full
+/// garbage collections, and a lagging replica would cause more.
+/// </summary>
 /// <remarks>
 /// Released blocks are kept for reuse, because the first touch of fresh memory is slow. Those that stay unused for a second go back to the operating system. A
 /// block that is never released is freed by the garbage collector, so a reader must keep the block reachable while it uses a span of it.

@@ -10,7 +10,10 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public sealed class OutputBuffer : IBufferWriter<byte>
 {
-    /// <summary>Writes of at least this length get their own segments from <see cref="LargeArrayPool"/>, each up to <see cref="LargeSegmentMax"/> long. With ordinary small segments, such writes would exhaust the segment pool or make it too large.</summary>
+    /// <summary>
+    /// Writes of at least this length get their own segments from <see cref="LargeArrayPool"/>, each up to <see cref="LargeSegmentMax"/> long. With ordinary
+    /// small segments, such writes would exhaust the segment pool or make it too large.
+    /// </summary>
     private const int LargeWriteMin = 256 * 1024;
 
     private const int LargeSegmentMax = 1024 * 1024;
@@ -227,7 +230,9 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         Append(first);
     }
 
-    /// <summary>Adds the buffer's non-empty segments to <paramref name="list"/> for a scatter-gather send, at most <paramref name="segmentsMax"/> of them.</summary>
+    /// <summary>
+    /// Adds the buffer's non-empty segments to <paramref name="list"/> for a scatter-gather send, at most <paramref name="segmentsMax"/> of them.
+    /// </summary>
     public void AddSegmentsTo(IList<ArraySegment<byte>> list, int segmentsMax = int.MaxValue)
     {
         for (OutputSegment? segment = _head; segment is not null && segmentsMax > 0; segment = segment.Next)

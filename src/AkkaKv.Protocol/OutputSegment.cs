@@ -101,7 +101,8 @@ internal static class OutputSegmentPool
             }
         }
 
-        // Return the segment's array to the pool of large arrays. Left to the garbage collector, it would stay in memory until the next full collection, which may never happen.
+        // Return the segment's array to the pool of large arrays. Left to the garbage collector, it would stay in memory until the next full collection, which
+        // may never happen.
         LargeArrayPool.Return(segment.Bytes);
     }
 }

@@ -21,7 +21,9 @@ public enum WriteRepeatRule
     /// <summary>ZADD is repeatable if no option precedes its first score.</summary>
     NoLeadingOption,
 
-    /// <summary>JSON.SET can safely run twice if it sets the whole document and has no option. Any other path may select different values on the second run.</summary>
+    /// <summary>
+    /// JSON.SET can safely run twice if it sets the whole document and has no option. Any other path may select different values on the second run.
+    /// </summary>
     WholeDocument,
 }
 

@@ -169,7 +169,9 @@ public sealed class ReplyReader
         return Utf8Parser.TryParse(text, out value, out int used) && used == text.Length;
     }
 
-    /// <summary>Converts a fully read RESP aggregate into a value. Returns null for a RESP3 attribute, which is skipped in favour of the reply that follows it.</summary>
+    /// <summary>
+    /// Converts a fully read RESP aggregate into a value. Returns null for a RESP3 attribute, which is skipped in favour of the reply that follows it.
+    /// </summary>
     private static RespValue? Close(PartialAggregate frame) => frame.Type switch
     {
         (byte)'|' => null,

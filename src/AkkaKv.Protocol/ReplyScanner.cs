@@ -32,7 +32,11 @@ public sealed class ReplyScanner
         _attributed = false;
     }
 
-    /// <summary>Scans for the end of a RESP reply, advancing <paramref name="position"/>. Returns <see cref="ParseStatus.Ok"/> if a reply, possibly begun in an earlier call, ends at the new position. Returns <see cref="ParseStatus.NeedMore"/> if the reply is unfinished: the bytes before the new position may be forwarded, and the rest, at most one partial line, must be passed again with more bytes.</summary>
+    /// <summary>
+    /// Scans for the end of a RESP reply, advancing <paramref name="position"/>. Returns <see cref="ParseStatus.Ok"/> if a reply, possibly begun in an earlier
+    /// call, ends at the new position. Returns <see cref="ParseStatus.NeedMore"/> if the reply is unfinished: the bytes before the new position may be
+    /// forwarded, and the rest, at most one partial line, must be passed again with more bytes.
+    /// </summary>
     public ParseStatus Scan(ReadOnlySpan<byte> bytes, ref int position)
     {
         while (true)

@@ -8,7 +8,8 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public sealed class RequestBatch
 {
-    // Index arrays with more entries than this are dropped when the batch is cleared, so that one huge request does not hold memory for the life of the connection.
+    // Index arrays with more entries than this are dropped when the batch is cleared, so that one huge request does not hold memory for the life of the
+    // connection.
     private const int RangesKept = 4096;
 
     private byte[] _buffer = [];
@@ -117,7 +118,10 @@ public sealed class RequestBatch
         _requests[Count++] = new RequestLocation(firstRange, _rangeCount - firstRange, start, rawLength);
     }
 
-    /// <summary>Stores the address of an argument that was received into separate memory instead of the input buffer. The address is appended after the request's argument ranges (offset and length).</summary>
+    /// <summary>
+    /// Stores the address of an argument that was received into separate memory instead of the input buffer. The address is appended after the request's
+    /// argument ranges (offset and length).
+    /// </summary>
     internal void AddAddress(nint address)
     {
         ArgumentRange range = ArgumentRange.OfAddress(address);

@@ -9,7 +9,8 @@ namespace AkkaKv.Protocol;
 /// </remarks>
 public sealed class RequestParser
 {
-    // The arguments parsed so far of a partially received request. Their offsets are relative to the request's first byte, so the receive buffer may be compacted between calls.
+    // The arguments parsed so far of a partially received request. Their offsets are relative to the request's first byte, so the receive buffer may be
+    // compacted between calls.
     private ArgumentRange[] _pending = [];
     private int _pendingCount;
     private bool _inRequest;
@@ -25,7 +26,10 @@ public sealed class RequestParser
     /// <summary>The longest argument in bytes: <c>proto-max-bulk-len</c>.</summary>
     public long BulkLengthMax { get; set; } = RequestLimits.BulkLengthDefaultMax;
 
-    /// <summary>The maximum argument count that a request may declare. A caller with a limited receive buffer sets it to the most arguments that could fit there, at <see cref="RequestLimits.ItemBytesMin"/> each, so that an impossible count is rejected at once.</summary>
+    /// <summary>
+    /// The maximum argument count that a request may declare. A caller with a limited receive buffer sets it to the most arguments that could fit there, at
+    /// <see cref="RequestLimits.ItemBytesMin"/> each, so that an impossible count is rejected at once.
+    /// </summary>
     public long MultibulkMax { get; set; } = RequestLimits.MultibulkMax;
 
     /// <summary>After <see cref="ParseStatus.Error"/>: the error's text as the client must read it, without the leading '-' or line end.</summary>
@@ -37,19 +41,32 @@ public sealed class RequestParser
     /// </summary>
     public bool IsErrorOfUnauthenticated { get; private set; }
 
-    /// <summary>After <see cref="ParseStatus.NeedMore"/>: the minimum total length of the incomplete request, in bytes. It is a hint for growing the receive buffer as data arrives. The value comes from the client, so it must not be trusted as an allocation size.</summary>
+    /// <summary>
+    /// After <see cref="ParseStatus.NeedMore"/>: the minimum total length of the incomplete request, in bytes. It is a hint for growing the receive buffer as
+    /// data arrives. The value comes from the client, so it must not be trusted as an allocation size.
+    /// </summary>
     public long BytesNeeded { get; private set; }
 
-    /// <summary>After <see cref="ParseStatus.NeedMore"/>: the full length of the partially received argument, or 0 if the length is not known yet or only the line end is missing. The argument starts <see cref="AwaitedOffset"/> bytes after the first unconsumed byte.</summary>
+    /// <summary>
+    /// After <see cref="ParseStatus.NeedMore"/>: the full length of the partially received argument, or 0 if the length is not known yet or only the line end
+    /// is missing. The argument starts <see cref="AwaitedOffset"/> bytes after the first unconsumed byte.
+    /// </summary>
     public int AwaitedLength { get; private set; }
 
     /// <summary>The offset of the partially received argument from the first unconsumed byte of the receive buffer; see <see cref="AwaitedLength"/>.</summary>
     public int AwaitedOffset { get; private set; }
 
-    /// <summary>Whether the caller may receive the rest of the incomplete argument into separate memory instead of the receive buffer. This is allowed for one argument per request.</summary>
+    /// <summary>
+    /// Whether the caller may receive the rest of the incomplete argument into separate memory instead of the receive buffer. This is allowed for one argument
+    /// per request.
+    /// </summary>
     public bool MayReceiveElsewhere => AwaitedLength > 0 && _elsewhere == 0;
 
-    /// <summary>Tells the parser that the caller has received the incomplete argument and its line end outside the receive buffer, at the given address. They must stay there until the batch has been executed. Later input goes into the receive buffer at <see cref="AwaitedOffset"/>. If that was the request's last argument, the next <see cref="Parse"/> returns the request.</summary>
+    /// <summary>
+    /// Tells the parser that the caller has received the incomplete argument and its line end outside the receive buffer, at the given address. They must stay
+    /// there until the batch has been executed. Later input goes into the receive buffer at <see cref="AwaitedOffset"/>. If that was the request's last
+    /// argument, the next <see cref="Parse"/> returns the request.
+    /// </summary>
     public void ReceivedElsewhere(nint address)
     {
         AddPending(ArgumentRange.Elsewhere, AwaitedLength);
@@ -59,7 +76,10 @@ public sealed class RequestParser
         AwaitedLength = 0;
     }
 
-    /// <summary>Discards the partially parsed request, because the caller has parsed it by other means. Unlike <see cref="Reset"/>, this keeps the parser's memory for the next request.</summary>
+    /// <summary>
+    /// Discards the partially parsed request, because the caller has parsed it by other means. Unlike <see cref="Reset"/>, this keeps the parser's memory for
+    /// the next request.
+    /// </summary>
     public void SkipPending() => (_inRequest, _elsewhere, _pendingCount) = (false, 0, 0);
 
     /// <summary>Discards a partially parsed request.</summary>
@@ -187,14 +207,16 @@ public sealed class RequestParser
 
             if (length > RequestLimits.UnauthenticatedBulkMax && Unauthenticated)
             {
-                // Save the parser's position before failing. If an earlier request authenticates the client, parsing resumes at this argument, and the previous arguments must not be read twice.
+                // Save the parser's position before failing. If an earlier request authenticates the client, parsing resumes at this argument, and the previous
+                // arguments must not be read twice.
                 Suspend(batch, firstRange, itemStart - start, position - itemStart);
                 return Fail("unauthenticated bulk length", isOfUnauthenticated: true);
             }
 
             if (bytes.Length - position < length + 2)
             {
-                // Let the caller receive the argument outside the receive buffer only if some of its data is still missing. That gains nothing if only the line end is missing.
+                // Let the caller receive the argument outside the receive buffer only if some of its data is still missing. That gains nothing if only the line
+                // end is missing.
                 if (bytes.Length - position < length)
                 {
                     AwaitedLength = (int)length;
@@ -204,7 +226,8 @@ public sealed class RequestParser
                 return Suspend(batch, firstRange, itemStart - start, position - itemStart + length + 2);
             }
 
-            // If a request arrives in several reads, its arguments are collected in a separate list and added to the batch only when the request is complete. Resuming the parse then needs no copying.
+            // If a request arrives in several reads, its arguments are collected in a separate list and added to the batch only when the request is complete.
+            // Resuming the parse then needs no copying.
             if (_inRequest)
             {
                 AddPending(position - start, (int)length);

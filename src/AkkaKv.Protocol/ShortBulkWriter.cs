@@ -5,7 +5,9 @@ using System.Runtime.Intrinsics;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>A fast encoder for RESP bulk strings of up to 99 bytes. At that size, calling memmove and checking bounds would cost more than the copy itself.</summary>
+/// <summary>
+/// A fast encoder for RESP bulk strings of up to 99 bytes. At that size, calling memmove and checking bounds would cost more than the copy itself.
+/// </summary>
 internal static class ShortBulkWriter
 {
     /// <summary>The maximum length in bytes of a short bulk string.</summary>
@@ -42,7 +44,9 @@ internal static class ShortBulkWriter
         return (int)(header + length + 2);
     }
 
-    /// <summary>Copies a short value in fixed-size chunks. The last chunk overlaps the previous one, so that the copy never reads past the end of the value.</summary>
+    /// <summary>
+    /// Copies a short value in fixed-size chunks. The last chunk overlaps the previous one, so that the copy never reads past the end of the value.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Copy(ref byte from, ref byte to, nuint length)
     {

@@ -13,7 +13,10 @@ public static class ShortFrameScanner
 
     private const int DigitsMax = 4;
 
-    /// <summary>Returns the end offset of the request that begins at <paramref name="start"/>, or <see cref="Unknown"/> if the request is not short, complete and well-formed.</summary>
+    /// <summary>
+    /// Returns the end offset of the request that begins at <paramref name="start"/>, or <see cref="Unknown"/> if the request is not short, complete and
+    /// well-formed.
+    /// </summary>
     /// <param name="bytes">The received bytes to scan.</param>
     /// <param name="start">The offset of the request's first byte.</param>
     /// <param name="name">The request's command name.</param>
@@ -42,7 +45,10 @@ public static class ShortFrameScanner
         return count > 0 ? position : Unknown;
     }
 
-    /// <summary>Returns the end offset of the bulk string or <c>+OK</c> reply that begins at <paramref name="start"/>; <see cref="Unknown"/> if the reply is anything else or incomplete.</summary>
+    /// <summary>
+    /// Returns the end offset of the bulk string or <c>+OK</c> reply that begins at <paramref name="start"/>; <see cref="Unknown"/> if the reply is anything
+    /// else or incomplete.
+    /// </summary>
     public static int FindReplyEnd(ReadOnlySpan<byte> bytes, int start)
     {
         if (bytes[start..].StartsWith("+OK\r\n"u8))

@@ -14,7 +14,9 @@ internal static class ShortRequestParser
 
     private const uint LineEnd = '\r' | ('\n' << 8);
 
-    /// <summary>The size in bytes of the longest RESP length header that the fast parser accepts (three digits). An empty RESP argument has the same size.</summary>
+    /// <summary>
+    /// The size in bytes of the longest RESP length header that the fast parser accepts (three digits). An empty RESP argument has the same size.
+    /// </summary>
     private const int HeaderBytesMax = 6;
 
     /// <summary>

@@ -20,7 +20,10 @@ public static class ShortestDouble
     public static int Format(double value, Span<byte> destination) =>
         value == 0 ? FormatDigits(value, destination) : FormatArgument(double.IsNaN(value) ? Math.Abs(value) : value, destination);
 
-    /// <summary>Formats a number that a script passes as a command argument, and returns the length. Unlike in replies, negative zero is written without a sign, and NaN may be written with one.</summary>
+    /// <summary>
+    /// Formats a number that a script passes as a command argument, and returns the length. Unlike in replies, negative zero is written without a sign, and NaN
+    /// may be written with one.
+    /// </summary>
     public static int FormatArgument(double value, Span<byte> destination) =>
         Math.Abs(value) <= WholeMax && value == (long)value ? FormatInteger((long)value, destination) : FormatDigits(value, destination);
 

@@ -57,7 +57,9 @@ public sealed class FailoverCoordinator
     /// <param name="now">The current time in monotonic milliseconds.</param>
     /// <param name="offset">The offset of the last byte of the replication stream.</param>
     /// <param name="roster">The attached replicas.</param>
-    /// <param name="owesAnswers">Whether replies to client writes are still being held back. The failover waits for them, because this node could not send them once it is a replica.</param>
+    /// <param name="owesAnswers">
+    /// Whether replies to client writes are still being held back. The failover waits for them, because this node could not send them once it is a replica.
+    /// </param>
     /// <param name="outbox">Receives the actions that the caller must perform for the failover.</param>
     public void Watch(long now, long offset, ReplicaRoster roster, bool owesAnswers, List<FailoverEffect> outbox)
     {

@@ -1,6 +1,8 @@
 namespace AkkaKv.Replication;
 
-/// <summary>An action that a <see cref="FailoverCoordinator"/> asks the data node to perform during a planned failover. Actions must be performed in the order given.</summary>
+/// <summary>
+/// An action that a <see cref="FailoverCoordinator"/> asks the data node to perform during a planned failover. Actions must be performed in the order given.
+/// </summary>
 public abstract record FailoverEffect
 {
     private FailoverEffect()

@@ -15,7 +15,9 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
 {
     private const long RetryMs = 500;
 
-    /// <summary>A replica that stalls during a full resynchronisation gets at least this long before it is dropped, however much memory its snapshot retains.</summary>
+    /// <summary>
+    /// A replica that stalls during a full resynchronisation gets at least this long before it is dropped, however much memory its snapshot retains.
+    /// </summary>
     private const long KeptGraceMs = 1_000;
 
     private readonly List<WaitingReplica> _waiting = [];
@@ -117,7 +119,10 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         outbox.Add(new FullSyncEffect.DisconnectReplica(slow.Replica, reason));
     }
 
-    /// <summary>Writes the next chunk of the snapshot once all replicas that receive it are ready. If all of them have gone, abandons the snapshot and starts the next one when it is due.</summary>
+    /// <summary>
+    /// Writes the next chunk of the snapshot once all replicas that receive it are ready. If all of them have gone, abandons the snapshot and starts the next
+    /// one when it is due.
+    /// </summary>
     private void Advance(long now, List<FullSyncEffect> outbox)
     {
         if (_isRunning && _taking.Count == 0)

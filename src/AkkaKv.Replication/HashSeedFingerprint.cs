@@ -3,7 +3,10 @@ using System.Security.Cryptography;
 
 namespace AkkaKv.Replication;
 
-/// <summary>A fingerprint that lets a replica and its master compare their hash table seeds without revealing them. SCAN cursors are valid only for one seed, so a replica with a different seed gets a full resynchronisation, which carries the seed, even if its data is up to date.</summary>
+/// <summary>
+/// A fingerprint that lets a replica and its master compare their hash table seeds without revealing them. SCAN cursors are valid only for one seed, so a
+/// replica with a different seed gets a full resynchronisation, which carries the seed, even if its data is up to date.
+/// </summary>
 public static class HashSeedFingerprint
 {
     private const int Length = 8;

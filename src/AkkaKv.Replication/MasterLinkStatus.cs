@@ -1,6 +1,8 @@
 namespace AkkaKv.Replication;
 
-/// <summary>A snapshot of the state of a replica's link to its master. Its timestamps, in monotonic milliseconds, are the basis of INFO's "seconds ago" fields.</summary>
+/// <summary>
+/// A snapshot of the state of a replica's link to its master. Its timestamps, in monotonic milliseconds, are the basis of INFO's "seconds ago" fields.
+/// </summary>
 /// <param name="Host">The master's host (master_host).</param>
 /// <param name="Port">The master's port (master_port).</param>
 /// <param name="State">The state of the link to the master.</param>

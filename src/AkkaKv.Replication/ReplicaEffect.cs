@@ -25,7 +25,9 @@ public abstract record ReplicaEffect
     /// <summary>Tells the host that the replica's synchronisation state, as shown by INFO and ROLE, has changed.</summary>
     public sealed record ReplicaStateChanged(ReplicaState State) : ReplicaEffect;
 
-    /// <summary>Tells the host that the replica has confirmed the replication stream up to the given offset. The same offset may be reported repeatedly.</summary>
+    /// <summary>
+    /// Tells the host that the replica has confirmed the replication stream up to the given offset. The same offset may be reported repeatedly.
+    /// </summary>
     public sealed record ReplicaOffsetAcknowledged(long Offset) : ReplicaEffect;
 
     /// <summary>Close the connection to the replica.</summary>

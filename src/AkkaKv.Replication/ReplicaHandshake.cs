@@ -9,7 +9,10 @@ public sealed class ReplicaHandshake
 {
     private const int AddressLengthMax = 255;
 
-    /// <summary>The REPLCONF capability with which an AkkaKv master tells a replica to take over the master role only if it has caught up. Other servers ignore unknown capabilities.</summary>
+    /// <summary>
+    /// The REPLCONF capability with which an AkkaKv master tells a replica to take over the master role only if it has caught up. Other servers ignore unknown
+    /// capabilities.
+    /// </summary>
     internal const string LosslessFailover = "lossless-failover";
 
     /// <summary>The prefix of the capability that carries an AkkaKv replica's <see cref="HashSeedFingerprint"/>.</summary>
@@ -104,7 +107,10 @@ public sealed class ReplicaHandshake
             ? epoch
             : 0;
 
-    /// <summary>Returns the error for a replica that belongs to a different shard than the master, since synchronising would destroy the replica's data; null if it may replicate this master.</summary>
+    /// <summary>
+    /// Returns the error for a replica that belongs to a different shard than the master, since synchronising would destroy the replica's data; null if it may
+    /// replicate this master.
+    /// </summary>
     /// <param name="masterShard">
     /// The master's shard name; empty if the master waits for a shard, as after the loss of its disk; null if its cluster has no shards.
     /// </param>
@@ -112,7 +118,10 @@ public sealed class ReplicaHandshake
         ? null
         : $"ERR This node belongs to {(masterShard.Length > 0 ? masterShard : "no shard")}, and the replica to {ShardName}";
 
-    /// <summary>Returns the kind of resynchronisation chosen from the replica's offset (<paramref name="byHistory"/>), or a full resynchronisation if the replica's hash seed differs from the master's.</summary>
+    /// <summary>
+    /// Returns the kind of resynchronisation chosen from the replica's offset (<paramref name="byHistory"/>), or a full resynchronisation if the replica's hash
+    /// seed differs from the master's.
+    /// </summary>
     public SyncDecision Decide(SyncDecision byHistory, string ownHashSeedMark) =>
         byHistory.IsContinue && HashSeedMark.Length > 0 && HashSeedMark != ownHashSeedMark ? SyncDecision.Full(FullSyncReason.OtherHashSeed) : byHistory;
 

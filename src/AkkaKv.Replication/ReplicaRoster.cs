@@ -11,7 +11,10 @@ namespace AkkaKv.Replication;
 /// </remarks>
 public sealed class ReplicaRoster
 {
-    /// <summary>How long, in milliseconds, data may still arrive on a replica's old connection after it has reconnected. If the old connection stays active for longer, it belongs to a different replica at the same address.</summary>
+    /// <summary>
+    /// How long, in milliseconds, data may still arrive on a replica's old connection after it has reconnected. If the old connection stays active for longer,
+    /// it belongs to a different replica at the same address.
+    /// </summary>
     public const int TwinAfterMs = 3_000;
 
     private readonly List<ReplicaRosterEntry> _members = [];
@@ -159,7 +162,10 @@ public sealed class ReplicaRoster
 
         public ReplicaState State { get; set; } = ReplicaState.WaitsForSnapshot;
 
-        /// <summary>The highest replication offset that the replica has confirmed; -1 before its first confirmation. The initial value is not 0, because confirming offset 0 means having all writes made before the backlog existed, which a replica that is still receiving its snapshot does not.</summary>
+        /// <summary>
+        /// The highest replication offset that the replica has confirmed; -1 before its first confirmation. The initial value is not 0, because confirming
+        /// offset 0 means having all writes made before the backlog existed, which a replica that is still receiving its snapshot does not.
+        /// </summary>
         public long Offset { get; set; } = -1;
 
         /// <summary>The highest offset that the replica has reported as fsynced; -1 before the first report.</summary>
@@ -170,7 +176,10 @@ public sealed class ReplicaRoster
         /// <summary>When a newer connection came from the same replica address; null if none did, or if both connections are alive.</summary>
         public long? SupersededAt { get; set; }
 
-        /// <summary>Whether the offsets that this replica connection has confirmed can be relied on: it is online, and no newer connection from the same replica has replaced it.</summary>
+        /// <summary>
+        /// Whether the offsets that this replica connection has confirmed can be relied on: it is online, and no newer connection from the same replica has
+        /// replaced it.
+        /// </summary>
         public bool Counts => State == ReplicaState.Online && SupersededAt is null;
 
         public bool IsAt(string address, long port) => Port == port && Address.Equals(address, StringComparison.OrdinalIgnoreCase);

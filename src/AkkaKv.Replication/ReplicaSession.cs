@@ -39,7 +39,10 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
     /// <summary>The highest offset that the replica has confirmed.</summary>
     public long AckedOffset { get; private set; }
 
-    /// <summary>The time by which <see cref="Step"/> must next be called with a <see cref="ReplicaInput.ReplicaSessionTick"/>, to send keep-alives and check the replica's link.</summary>
+    /// <summary>
+    /// The time by which <see cref="Step"/> must next be called with a <see cref="ReplicaInput.ReplicaSessionTick"/>, to send keep-alives and check the
+    /// replica's link.
+    /// </summary>
     public long NextDeadline => State switch
     {
         ReplicaState.Closed => long.MaxValue,

@@ -18,7 +18,9 @@ internal sealed class ReplicationBlock
     /// <summary>The replication offset of the last byte before this block.</summary>
     public long Start { get; set; }
 
-    /// <summary>The number of bytes written to this block of the replication stream. A reader thread that sees a new length also sees all bytes up to that length.</summary>
+    /// <summary>
+    /// The number of bytes written to this block of the replication stream. A reader thread that sees a new length also sees all bytes up to that length.
+    /// </summary>
     public int Length
     {
         get => Volatile.Read(ref _length);

@@ -135,7 +135,9 @@ public sealed class ReplicationBuffer
         }
     }
 
-    /// <summary>Whether a reader can continue from the backlog after <paramref name="offset"/>: the next byte is either still in the backlog or the next to be appended.</summary>
+    /// <summary>
+    /// Whether a reader can continue from the backlog after <paramref name="offset"/>: the next byte is either still in the backlog or the next to be appended.
+    /// </summary>
     public bool Covers(long offset) => _head is not null && offset >= _head.Start && offset <= EndOffset;
 
     /// <summary>Opens a cursor that reads the replication stream after <paramref name="offset"/>.</summary>
@@ -194,7 +196,10 @@ public sealed class ReplicationBuffer
         Trim();
     }
 
-    /// <summary>Shrinks the replication backlog to <see cref="SizeMax"/>. Appending does this automatically, but call it periodically too, to free data that a reader still needed at the last append.</summary>
+    /// <summary>
+    /// Shrinks the replication backlog to <see cref="SizeMax"/>. Appending does this automatically, but call it periodically too, to free data that a reader
+    /// still needed at the last append.
+    /// </summary>
     public void Trim()
     {
         while (_head is not null && _head != _tail && HistoryLength - _head.Length >= _sizeMax)
@@ -208,7 +213,10 @@ public sealed class ReplicationBuffer
         }
     }
 
-    /// <summary>Cuts off the readers that still need this block of the replication backlog but are over their lag limit. Returns false if a reader within its limit still needs the block.</summary>
+    /// <summary>
+    /// Cuts off the readers that still need this block of the replication backlog but are over their lag limit. Returns false if a reader within its limit
+    /// still needs the block.
+    /// </summary>
     private bool CutOffReadersOf(ReplicationBlock block)
     {
         for (var index = _cursors.Count - 1; index >= 0; index--)
@@ -245,7 +253,8 @@ public sealed class ReplicationBuffer
         _head = block.Next;
         _blockCount--;
 
-        // A reader that was cut off for lagging may not have noticed yet, and may still be sending from this backlog block or the following ones. Do not reuse the blocks that it can reach until the reader is released.
+        // A reader that was cut off for lagging may not have noticed yet, and may still be sending from this backlog block or the following ones. Do not reuse
+        // the blocks that it can reach until the reader is released.
         if (_reachableCount > 0)
         {
             _reachableCount--;

@@ -12,7 +12,10 @@ public sealed class ReplicationCursor
     private long _heldStart;
     private bool _isReleased;
 
-    /// <summary>The newest block of the replication buffer at the time this cursor was cut off, for example for lagging too far. Later blocks may be reused although the cursor has not read them.</summary>
+    /// <summary>
+    /// The newest block of the replication buffer at the time this cursor was cut off, for example for lagging too far. Later blocks may be reused although the
+    /// cursor has not read them.
+    /// </summary>
     private ReplicationBlock? _lastBlock;
 
     internal ReplicationCursor(ReplicationBlock block, long offset, long lagMax)
@@ -27,7 +30,10 @@ public sealed class ReplicationCursor
     /// <summary>The offset of the last byte consumed. Safe from any thread.</summary>
     public long Offset => Volatile.Read(ref _offset);
 
-    /// <summary>How many bytes the cursor may lag behind the end of the replication stream before it is cut off; 0 for no limit. Use only on the thread that writes the buffer.</summary>
+    /// <summary>
+    /// How many bytes the cursor may lag behind the end of the replication stream before it is cut off; 0 for no limit. Use only on the thread that writes the
+    /// buffer.
+    /// </summary>
     public long LagMax { get; set; }
 
     /// <summary>
@@ -35,7 +41,9 @@ public sealed class ReplicationCursor
     /// </summary>
     public bool IsOverrun => Volatile.Read(ref _lastBlock) is not null;
 
-    /// <summary>Blocks of the replication buffer that start at or after this offset must not be overwritten, because the cursor's reader may be using them.</summary>
+    /// <summary>
+    /// Blocks of the replication buffer that start at or after this offset must not be overwritten, because the cursor's reader may be using them.
+    /// </summary>
     internal long HeldStart => Volatile.Read(ref _heldStart);
 
     /// <summary>The number of replication stream bytes that the cursor has not read yet.</summary>
@@ -57,7 +65,10 @@ public sealed class ReplicationCursor
         return _block.Bytes.Slice(_inBlock, _block.Length - _inBlock);
     }
 
-    /// <summary>Adds the next unread parts of the replication stream to a list of buffers for a vectored send, up to <paramref name="bytesMax"/> bytes. Returns the number of bytes added.</summary>
+    /// <summary>
+    /// Adds the next unread parts of the replication stream to a list of buffers for a vectored send, up to <paramref name="bytesMax"/> bytes. Returns the
+    /// number of bytes added.
+    /// </summary>
     public int Peek(IList<ReadOnlyMemory<byte>> segments, int bytesMax)
     {
         MoveToUnread();
@@ -116,7 +127,10 @@ public sealed class ReplicationCursor
 
     internal bool TryRelease() => !_isReleased && (_isReleased = true);
 
-    /// <summary>Returns the next buffer block that this cursor may read. <c>Next</c> must be read before <c>_lastBlock</c>: a reader that sees a block appended after its cursor was cut off is then sure to see the cut-off too.</summary>
+    /// <summary>
+    /// Returns the next buffer block that this cursor may read. <c>Next</c> must be read before <c>_lastBlock</c>: a reader that sees a block appended after
+    /// its cursor was cut off is then sure to see the cut-off too.
+    /// </summary>
     private ReplicationBlock? After(ReplicationBlock block) => block.Next is { } next && block != Volatile.Read(ref _lastBlock) ? next : null;
 
     private void MoveToUnread()

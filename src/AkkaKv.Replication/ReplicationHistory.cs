@@ -4,7 +4,11 @@ namespace AkkaKv.Replication;
 /// This node's replication history: its id and offset, its id from before the last promotion with the offset up to which that id is valid, and the backlog.
 /// Decides whether a PSYNC gets a partial or a full resynchronisation.
 /// </summary>
-/// <remarks>The rules are those of Redis's PSYNC version 2. A node's replication id changes when its history diverges from the history that other nodes know. After a promotion, replicas with the old id may still resync partially up to second_repl_offset. After a master has created or dropped its backlog, no replica with the old id may resync partially.</remarks>
+/// <remarks>
+/// The rules are those of Redis's PSYNC version 2. A node's replication id changes when its history diverges from the history that other nodes know. After a
+/// promotion, replicas with the old id may still resync partially up to second_repl_offset. After a master has created or dropped its backlog, no replica with
+/// the old id may resync partially.
+/// </remarks>
 public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId id)
 {
     /// <summary>The value of <see cref="SecondOffset"/> while the node has no previous replication id (master_replid2).</summary>
@@ -71,7 +75,10 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         Buffer.Start(Offset);
     }
 
-    /// <summary>Drops the backlog of a master that has had no replica for repl-backlog-ttl. The replication id changes, so that no replica can later resync partially and miss the writes made without a backlog.</summary>
+    /// <summary>
+    /// Drops the backlog of a master that has had no replica for repl-backlog-ttl. The replication id changes, so that no replica can later resync partially
+    /// and miss the writes made without a backlog.
+    /// </summary>
     public void StopBacklog(ReplicationId fresh)
     {
         Rename(fresh);
@@ -90,7 +97,11 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         _isIdSecret = true;
     }
 
-    /// <summary>Prepares this node to replicate a master, and keeps a backlog in case it is promoted later. The replication id and offset are kept as the position to resync from. As an exception, if this node was promoted but has written nothing and no other node has seen its new id, it returns to its previous id. This lets a crashed master that restarts from its file and becomes a replica resync partially, because its log is a prefix of the new master's.</summary>
+    /// <summary>
+    /// Prepares this node to replicate a master, and keeps a backlog in case it is promoted later. The replication id and offset are kept as the position to
+    /// resync from. As an exception, if this node was promoted but has written nothing and no other node has seen its new id, it returns to its previous id.
+    /// This lets a crashed master that restarts from its file and becomes a replica resync partially, because its log is a prefix of the new master's.
+    /// </summary>
     public void Follow()
     {
         if (_isIdSecret && !SecondId.IsNone && Offset + 1 == SecondOffset)
@@ -135,7 +146,10 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         Buffer.Stop(offset);
     }
 
-    /// <summary>Starts a new replication history under a fresh id. Afterwards, no partial resynchronisation from the earlier history is possible, with this node as either master or replica.</summary>
+    /// <summary>
+    /// Starts a new replication history under a fresh id. Afterwards, no partial resynchronisation from the earlier history is possible, with this node as
+    /// either master or replica.
+    /// </summary>
     public void Reset(ReplicationId fresh)
     {
         Rename(fresh);

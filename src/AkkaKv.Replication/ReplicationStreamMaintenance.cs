@@ -10,7 +10,10 @@ public enum StreamMaintenanceEffect
     StopBacklog,
 }
 
-/// <summary>A master's periodic replication tasks: it sends PING every repl-ping-replica-period while it has replicas, and frees the backlog once it has had none for repl-backlog-ttl. Times are monotonic milliseconds.</summary>
+/// <summary>
+/// A master's periodic replication tasks: it sends PING every repl-ping-replica-period while it has replicas, and frees the backlog once it has had none for
+/// repl-backlog-ttl. Times are monotonic milliseconds.
+/// </summary>
 /// <param name="pingPeriodMs">repl-ping-replica-period, in milliseconds.</param>
 /// <param name="backlogTtlMs">repl-backlog-ttl, in milliseconds; 0 keeps the backlog for ever.</param>
 public sealed class ReplicationStreamMaintenance(long pingPeriodMs = 10_000, long backlogTtlMs = 3_600_000)

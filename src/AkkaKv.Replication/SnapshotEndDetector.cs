@@ -49,7 +49,8 @@ public sealed class SnapshotEndDetector
         var heldBefore = _heldLength;
         if (heldBefore > 0)
         {
-            // Rare case: the previously received bytes ended with a prefix of the RDB's end marker, so join that prefix with the new bytes and search the result.
+            // Rare case: the previously received bytes ended with a prefix of the RDB's end marker, so join that prefix with the new bytes and search the
+            // result.
             byte[] joined = [.. _held.AsSpan(0, heldBefore), .. bytes.Span];
             bytes = joined;
             _heldLength = 0;

@@ -16,7 +16,10 @@ public abstract record UpstreamEffect
     /// <summary>Connect to the master.</summary>
     public sealed record ConnectToMaster(string Host, int Port) : UpstreamEffect;
 
-    /// <summary>Close the connection to the master, or abort the attempt to connect. The host need not report <see cref="UpstreamInput.DisconnectedFromMaster"/> afterwards.</summary>
+    /// <summary>
+    /// Close the connection to the master, or abort the attempt to connect. The host need not report <see cref="UpstreamInput.DisconnectedFromMaster"/>
+    /// afterwards.
+    /// </summary>
     public sealed record DisconnectFromMaster : UpstreamEffect
     {
         public static readonly DisconnectFromMaster Instance = new();

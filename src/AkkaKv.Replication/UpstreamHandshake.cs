@@ -16,7 +16,9 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
 
     private readonly Queue<string> _awaited = new();
 
-    /// <summary>The buffer for REPLCONF ACK. It is reused because a replica in a quorum sends an ACK for every chunk of the replication stream that it receives.</summary>
+    /// <summary>
+    /// The buffer for REPLCONF ACK. It is reused because a replica in a quorum sends an ACK for every chunk of the replication stream that it receives.
+    /// </summary>
     private readonly ArrayBufferWriter<byte> _ack = new();
     private int _loginsNotRefused;
 

@@ -19,7 +19,10 @@ public abstract record UpstreamInput
         public static readonly StopReplicating Instance = new();
     }
 
-    /// <summary>The answer to <see cref="UpstreamEffect.RequestReplicationPosition"/>: the replication id and offset from which the replica should resync, now that it has applied everything received on the previous connection. If the id is "none", the replica asks for a full resynchronisation.</summary>
+    /// <summary>
+    /// The answer to <see cref="UpstreamEffect.RequestReplicationPosition"/>: the replication id and offset from which the replica should resync, now that it
+    /// has applied everything received on the previous connection. If the id is "none", the replica asks for a full resynchronisation.
+    /// </summary>
     public sealed record ReplicationPositionReported(ReplicationId Id, long Offset) : UpstreamInput
     {
         /// <summary>The node's state as a quorum member; null if it is not one.</summary>
@@ -48,7 +51,10 @@ public abstract record UpstreamInput
     /// </param>
     public sealed record LoadFailed(string Reason, bool IsUnsupported = false) : UpstreamInput;
 
-    /// <summary>Ends the replica's long wait before it reconnects, which follows a snapshot with an unsupported data type. Sent when REPLICAOF names the current master again; it has no other effect.</summary>
+    /// <summary>
+    /// Ends the replica's long wait before it reconnects, which follows a snapshot with an unsupported data type. Sent when REPLICAOF names the current master
+    /// again; it has no other effect.
+    /// </summary>
     public sealed record EndBackOff : UpstreamInput
     {
         public static readonly EndBackOff Instance = new();
@@ -60,7 +66,10 @@ public abstract record UpstreamInput
     /// <summary>The master has requested an acknowledgement (REPLCONF GETACK) after this replication offset.</summary>
     public sealed record AckRequested(long Offset) : UpstreamInput;
 
-    /// <summary>Makes the replica reconnect to its master at once, because a setting that made the connection fail may have changed. A connection attempt that is still in its handshake is abandoned.</summary>
+    /// <summary>
+    /// Makes the replica reconnect to its master at once, because a setting that made the connection fail may have changed. A connection attempt that is still
+    /// in its handshake is abandoned.
+    /// </summary>
     public sealed record ReconnectNow : UpstreamInput
     {
         public static readonly ReconnectNow Instance = new();

@@ -41,13 +41,20 @@ public sealed class UpstreamLink(UpstreamSettings settings)
 
     public UpstreamState State { get; private set; }
 
-    /// <summary>Whether the replica sends REPLCONF ACK as soon as it has applied new commands, because the master's clients are waiting for that confirmation.</summary>
+    /// <summary>
+    /// Whether the replica sends REPLCONF ACK as soon as it has applied new commands, because the master's clients are waiting for that confirmation.
+    /// </summary>
     public bool ConfirmsAtOnce { get; set; }
 
-    /// <summary>The highest replication offset that the replica may confirm to its master. Writes beyond this offset could still be lost on the replica.</summary>
+    /// <summary>
+    /// The highest replication offset that the replica may confirm to its master. Writes beyond this offset could still be lost on the replica.
+    /// </summary>
     public long KeptOffset { get; set; } = long.MaxValue;
 
-    /// <summary>The replication offset up to which the replica has fsynced its append-only file, sent to the master with every REPLCONF ACK; null without an append-only file.</summary>
+    /// <summary>
+    /// The replication offset up to which the replica has fsynced its append-only file, sent to the master with every REPLCONF ACK; null without an append-only
+    /// file.
+    /// </summary>
     public long? FsyncedOffset { get; set; }
 
     /// <summary>The latest time at which the host must call <see cref="Step"/> with a <see cref="UpstreamInput.UpstreamTimerTick"/>.</summary>
@@ -124,7 +131,11 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
     }
 
-    /// <summary>Consumes bytes received from the master and returns their count. A result of 0 in the state <see cref="UpstreamState.Streaming"/> means that the bytes are commands for the caller to execute. If bytes are left over, the caller must perform the effects and then pass those bytes again. In the state <see cref="UpstreamState.Loading"/>, it must first report the result of the snapshot load.</summary>
+    /// <summary>
+    /// Consumes bytes received from the master and returns their count. A result of 0 in the state <see cref="UpstreamState.Streaming"/> means that the bytes
+    /// are commands for the caller to execute. If bytes are left over, the caller must perform the effects and then pass those bytes again. In the state
+    /// <see cref="UpstreamState.Loading"/>, it must first report the result of the snapshot load.
+    /// </summary>
     public int Receive(long now, ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox)
     {
         if (!IsConnected)
@@ -265,7 +276,10 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
     }
 
-    /// <summary>Handles the reply to PSYNC FAILOVER. If an earlier reply was lost, the promoted replica refuses the repeated request because it is already a master, so that error counts as success. Aborting the failover, as Redis does, would leave two masters.</summary>
+    /// <summary>
+    /// Handles the reply to PSYNC FAILOVER. If an earlier reply was lost, the promoted replica refuses the repeated request because it is already a master, so
+    /// that error counts as success. Aborting the failover, as Redis does, would leave two masters.
+    /// </summary>
     private void AnswerFailover(string line, List<UpstreamEffect> outbox)
     {
         var accepted = line.StartsWith("+FULLRESYNC", StringComparison.Ordinal) || line.StartsWith("+CONTINUE", StringComparison.Ordinal)
@@ -390,7 +404,10 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         Wait(outbox);
     }
 
-    /// <summary>Closes the replication link after a snapshot that cannot be loaded, and waits minutes before reconnecting, because each attempt makes the master take a new snapshot.</summary>
+    /// <summary>
+    /// Closes the replication link after a snapshot that cannot be loaded, and waits minutes before reconnecting, because each attempt makes the master take a
+    /// new snapshot.
+    /// </summary>
     private void BackOff(long now, string reason, List<UpstreamEffect> outbox)
     {
         if (!_hasMetUnsupported)

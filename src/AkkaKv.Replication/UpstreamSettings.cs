@@ -13,8 +13,13 @@ namespace AkkaKv.Replication;
 /// <param name="TimeoutMs">repl-timeout: a master that is silent for this time, in any state, is considered dead.</param>
 /// <param name="RetryMinMs">The delay before the first reconnect to the master after a failure; it doubles with each further failure.</param>
 /// <param name="RetryMaxMs">The longest delay between attempts to reconnect to the master. Redis's fixed delay is one second.</param>
-/// <param name="RetrySpread">The jitter for reconnecting to the master: the fraction, 0 to 1, by which all retry delays are extended. Each replica picks it at random, so that a master's replicas do not reconnect together.</param>
-/// <param name="Takeover">Whether this node asks its new master to take over the master role, with PSYNC … FAILOVER. The request is repeated until it has been answered once.</param>
+/// <param name="RetrySpread">
+/// The jitter for reconnecting to the master: the fraction, 0 to 1, by which all retry delays are extended. Each replica picks it at random, so that a master's
+/// replicas do not reconnect together.
+/// </param>
+/// <param name="Takeover">
+/// Whether this node asks its new master to take over the master role, with PSYNC … FAILOVER. The request is repeated until it has been answered once.
+/// </param>
 /// <param name="AckPeriodMs">How often the applied offset is confirmed without being asked.</param>
 public sealed record UpstreamSettings(
     string Host,
@@ -31,7 +36,10 @@ public sealed record UpstreamSettings(
     TakeoverRequest Takeover = TakeoverRequest.None,
     long AckPeriodMs = 1_000)
 {
-    /// <summary>The <see cref="HashSeedFingerprint"/> of this node's data. If empty, a partial resynchronisation is allowed even if the master uses a different hash seed.</summary>
+    /// <summary>
+    /// The <see cref="HashSeedFingerprint"/> of this node's data. If empty, a partial resynchronisation is allowed even if the master uses a different hash
+    /// seed.
+    /// </summary>
     public string HashSeedMark { get; init; } = "";
 
     /// <summary>The shard that this node belongs to, in a cluster of several; else empty.</summary>

@@ -8,7 +8,10 @@ public interface IRouterHost
     /// <summary>Connects to a master. The endpoint gets <see cref="RouterEndpoint.OnConnected"/> or <see cref="RouterEndpoint.OnClosed"/>.</summary>
     /// <param name="master">The master's address.</param>
     /// <param name="endpoint">The endpoint that receives the events of the new connection to the master.</param>
-    /// <param name="beside">An existing connection to the same master, passed only if the new connection will be shared by many clients. It supplies an address that is known to be reachable.</param>
+    /// <param name="beside">
+    /// An existing connection to the same master, passed only if the new connection will be shared by many clients. It supplies an address that is known to be
+    /// reachable.
+    /// </param>
     void Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside);
 
     /// <summary>A client id that no other client of any router has.</summary>
@@ -43,7 +46,10 @@ public interface IRouterSocket
     void Close();
 }
 
-/// <summary>The router's handler for the socket events of one connection. Its methods are called between <see cref="RouterLoop.Begin"/> and <see cref="RouterLoop.Flush"/>.</summary>
+/// <summary>
+/// The router's handler for the socket events of one connection. Its methods are called between <see cref="RouterLoop.Begin"/> and
+/// <see cref="RouterLoop.Flush"/>.
+/// </summary>
 public abstract class RouterEndpoint
 {
     /// <summary>

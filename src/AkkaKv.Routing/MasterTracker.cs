@@ -1,6 +1,9 @@
 namespace AkkaKv.Routing;
 
-/// <summary>Chooses a router's master from the reports that each sentinel sends about once a second. The report with the highest epoch wins. If no sentinel has repeated that report for a while, a lower epoch is accepted, because sentinels that lost their state restart at epoch 0.</summary>
+/// <summary>
+/// Chooses a router's master from the reports that each sentinel sends about once a second. The report with the highest epoch wins. If no sentinel has repeated
+/// that report for a while, a lower epoch is accepted, because sentinels that lost their state restart at epoch 0.
+/// </summary>
 public sealed class MasterTracker
 {
     /// <summary>How long after a sentinel last reported the current master the router ignores reports with an older epoch, in milliseconds.</summary>

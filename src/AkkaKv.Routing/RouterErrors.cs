@@ -54,7 +54,10 @@ internal static class RouterErrors
 
     public static RouterError OneServerOnly { get; } = Refused("ERR This command is for one server; a router of several shards does not pass it on");
 
-    /// <summary>The error for a replica that tries to replicate through the router. The master would take the router's address for the replica's, so the sentinels would monitor or even promote the router.</summary>
+    /// <summary>
+    /// The error for a replica that tries to replicate through the router. The master would take the router's address for the replica's, so the sentinels would
+    /// monitor or even promote the router.
+    /// </summary>
     public static RouterError Replica { get; } =
         Refused("ERR A replica cannot follow a router, because it would be known by the router's address; let it follow the master itself");
 
@@ -86,14 +89,20 @@ internal static class RouterErrors
     public static bool SaysNotUnderstood(ReadOnlySpan<byte> error) =>
         error.StartsWith("-ERR unknown "u8) || error.StartsWith("-ERR wrong number of arguments "u8) || error.StartsWith("-ERR Can't execute '"u8);
 
-    /// <summary>Whether an error was sent in place of the command's real reply. A master that loses its quorum or its disk replaces all replies that still wait for durability with such errors.</summary>
+    /// <summary>
+    /// Whether an error was sent in place of the command's real reply. A master that loses its quorum or its disk replaces all replies that still wait for
+    /// durability with such errors.
+    /// </summary>
     public static bool HidesReply(ReadOnlySpan<byte> error) =>
         error.StartsWith("-UNKNOWNOUTCOME "u8) || error.StartsWith("-MISCONF The command was executed"u8);
 
     /// <summary>Whether an error is a MOVED redirection to another shard.</summary>
     public static bool IsRedirection(ReadOnlySpan<byte> error) => error.StartsWith("-MOVED "u8);
 
-    /// <summary>Whether an error means that the node did not execute the request because it is not, or not yet, the master. The message text is matched as well as the error code, because a script that has already written may return the same code.</summary>
+    /// <summary>
+    /// Whether an error means that the node did not execute the request because it is not, or not yet, the master. The message text is matched as well as the
+    /// error code, because a script that has already written may return the same code.
+    /// </summary>
     public static bool IsFromNonMaster(ReadOnlySpan<byte> error) =>
         error.StartsWith("-READONLY You can't write "u8) || error.StartsWith("-READONLY This master "u8) || error.StartsWith("-READONLY Can not run script "u8)
         || error.StartsWith("-UNBLOCKED force unblock"u8) || (error.StartsWith("-EXECABORT "u8) && error.IndexOf("READONLY "u8) > 0)

@@ -146,7 +146,9 @@ public sealed class RouterLoop
         return isNeeded;
     }
 
-    /// <summary>The router loop's periodic work: enforces client timeouts and reports client activity to the masters. Returns whether it needs to run again.</summary>
+    /// <summary>
+    /// The router loop's periodic work: enforces client timeouts and reports client activity to the masters. Returns whether it needs to run again.
+    /// </summary>
     public bool Cron()
     {
         foreach (var client in _clients.ToArray())

@@ -33,7 +33,10 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
     /// <summary>Whether any client is still resubscribing at a master.</summary>
     internal bool IsResubscribing => Volatile.Read(ref _resubscribing) > 0;
 
-    /// <summary>After a client has changed the configuration, the router assumes until this time that ACL users may have key rules that the masters have not reported yet.</summary>
+    /// <summary>
+    /// After a client has changed the configuration, the router assumes until this time that ACL users may have key rules that the masters have not reported
+    /// yet.
+    /// </summary>
     internal long UsersChangeUntilMs { get; set; } = long.MinValue;
 
     internal void Hold(long bytes) => Interlocked.Add(ref _heldBytes, bytes);

@@ -7,7 +7,10 @@ namespace AkkaKv.Sentinel;
 /// <param name="User">The user name for logging in at the master's nodes; null for the default user.</param>
 /// <param name="Passwords">The configured passwords for the master's nodes.</param>
 /// <param name="IsFromFile">Whether the passwords come from a file.</param>
-/// <param name="IsOnlyDefault">Whether the configured login is only a default, because the master was added by SENTINEL MONITOR. A password set for that master by command then survives changes to the configuration.</param>
+/// <param name="IsOnlyDefault">
+/// Whether the configured login is only a default, because the master was added by SENTINEL MONITOR. A password set for that master by command then survives
+/// changes to the configuration.
+/// </param>
 public sealed record ConfiguredLogin(string? User, SecretPair Passwords, bool IsFromFile, bool IsOnlyDefault) : SentinelInput
 {
     /// <summary>Returns a master's settings with the effective login.</summary>
@@ -20,7 +23,8 @@ public sealed record ConfiguredLogin(string? User, SecretPair Passwords, bool Is
             return master;
         }
 
-        // State saved by an earlier release does not show whether the saved or the configured password is newer, so keep the saved one and use the configured one as a fallback.
+        // State saved by an earlier release does not show whether the saved or the configured password is newer, so keep the saved one and use the configured
+        // one as a fallback.
         if (wasSetByCommand && master is { ConfiguredPasswordMark: null, AuthPassword: not null } && !IsFromFile)
         {
             return master with { FallbackPassword = Passwords.Current };

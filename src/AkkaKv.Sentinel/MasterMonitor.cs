@@ -7,13 +7,21 @@ namespace AkkaKv.Sentinel;
 /// Everything one sentinel does about one master, as a state machine without sockets, threads or clock. Feed it inputs with
 /// <see cref="Step"/>, perform the effects in order, and call again at <see cref="NextDeadline"/> at the latest.
 /// </summary>
-/// <remarks>Each call of <c>Step</c> maintains the connections and checks which instances are down. Unless in TILT mode, it then counts the other sentinels' down reports, advances the failover and corrects wrong roles. Finally it sends any changes to the other sentinels. All that is skipped for an input that is only a sign of life and arrives before the next deadline. Epochs are per master, not per sentinel as in Redis, so elections for different masters do not interfere.</remarks>
+/// <remarks>
+/// Each call of <c>Step</c> maintains the connections and checks which instances are down. Unless in TILT mode, it then counts the other sentinels' down
+/// reports, advances the failover and corrects wrong roles. Finally it sends any changes to the other sentinels. All that is skipped for an input that is only
+/// a sign of life and arrives before the next deadline. Epochs are per master, not per sentinel as in Redis, so elections for different masters do not
+/// interfere.
+/// </remarks>
 public sealed class MasterMonitor
 {
     private const long IdleStepMs = 1_000;
     private const long BusyStepMs = 25;
 
-    /// <summary>For this long after a master goes down, its monitor runs at short intervals, because timers drive the failover. After that, only new inputs can change the monitor's state.</summary>
+    /// <summary>
+    /// For this long after a master goes down, its monitor runs at short intervals, because timers drive the failover. After that, only new inputs can change
+    /// the monitor's state.
+    /// </summary>
     private const long BusyAfterDeathMs = 10_000;
 
     private readonly PauseExcludingClock _clock;
@@ -151,12 +159,16 @@ public sealed class MasterMonitor
         NextDeadline = _clock.Expect(ComputeDeadline());
     }
 
-    /// <summary>Handles a vote request that arrived over RESP, and votes for the candidate if this sentinel still can. The caller must perform the effects added to <paramref name="outbox"/>, including a <see cref="PersistMasterState"/>, before it sends the reply.</summary>
+    /// <summary>
+    /// Handles a vote request that arrived over RESP, and votes for the candidate if this sentinel still can. The caller must perform the effects added to
+    /// <paramref name="outbox"/>, including a <see cref="PersistMasterState"/>, before it sends the reply.
+    /// </summary>
     /// <returns>This sentinel's current vote: the candidate's id and the election epoch.</returns>
     public (string Leader, long LeaderEpoch) Vote(long now, string candidate, long epoch, SentinelOutbox outbox)
     {
         Step(now, MonitorTimerElapsed.Instance, outbox);
-        // If sentinels find their voters by discovery, vote even for a candidate that this sentinel does not know: the candidate may already count this sentinel as a voter.
+        // If sentinels find their voters by discovery, vote even for a candidate that this sentinel does not know: the candidate may already count this
+        // sentinel as a voter.
         if (State.Voters.AreDiscovered || State.Voters.Includes(candidate))
         {
             _desk.Vote(candidate, epoch);
@@ -166,7 +178,10 @@ public sealed class MasterMonitor
         return (State.Leader, State.LeaderEpoch);
     }
 
-    /// <summary>Whether an input to the master's monitor is only a sign of life, whose sole effect is to postpone timeouts: a PONG or an unchanged hello message while all instances are up. Most inputs in an idle cluster are like that.</summary>
+    /// <summary>
+    /// Whether an input to the master's monitor is only a sign of life, whose sole effect is to postpone timeouts: a PONG or an unchanged hello message while
+    /// all instances are up. Most inputs in an idle cluster are like that.
+    /// </summary>
     private bool IsSignOfLifeOnly(SentinelInput input) => !Failover.IsRunning && State.IsAllUp && input switch
     {
         ReplyArrived { Tag: SentCommandPurpose.Ping, Text: "PONG" } => true,
@@ -253,7 +268,8 @@ public sealed class MasterMonitor
                 break;
             case FailoverRequested requested when !Failover.IsRunning && MayVote:
                 State.Outbox.Add(new WriteLog(EventLevel.Warning, $"Executing user requested FAILOVER of '{Name}'"));
-                // In a shard with a write quorum, a lagging replica could not serve as master. So use a coordinated handover, in which the master waits for the replica to catch up.
+                // In a shard with a write quorum, a lagging replica could not serve as master. So use a coordinated handover, in which the master waits for the
+                // replica to catch up.
                 Failover.Start(manual: true, requested.IsCoordinated || (QuorumReplicaSelection.IsNeeded(State) && !State.Master.IsDown));
                 break;
             case FailoverRequested:
@@ -407,7 +423,8 @@ public sealed class MasterMonitor
         var isFailingOver = Failover.IsRunning || State.Master.IsObjectivelyDown;
         return instance switch
         {
-            // A replica that pushes its status changes to the sentinels needs no frequent INFO polls. Only the sentinel that runs a failover, and so chooses among the replicas, needs fresh INFO.
+            // A replica that pushes its status changes to the sentinels needs no frequent INFO polls. Only the sentinel that runs a failover, and so chooses
+            // among the replicas, needs fresh INFO.
             WatchedReplica { PushesStatus: true, CameBack: false } when !Failover.IsRunning => timings.InfoPeriodMs,
             WatchedReplica when isFailingOver => timings.UrgentInfoPeriodMs,
             WatchedReplica { CameBack: true } => timings.UrgentInfoPeriodMs,
@@ -461,7 +478,10 @@ public sealed class MasterMonitor
         State.Outbox.Add(new SummaryChanged(summary));
     }
 
-    /// <summary>The addresses of the monitored instances, other than the current master, that match the predicate. Reuses the previous set if it is unchanged, to avoid an allocation each time the monitor runs.</summary>
+    /// <summary>
+    /// The addresses of the monitored instances, other than the current master, that match the predicate. Reuses the previous set if it is unchanged, to avoid
+    /// an allocation each time the monitor runs.
+    /// </summary>
     private AddressSet AddressesWhere(AddressSet? last, Predicate<WatchedInstance> isOne)
     {
         last ??= AddressSet.Empty;
@@ -557,7 +577,8 @@ public sealed class MasterMonitor
         State.LeaderEpoch = restored.LeaderEpoch;
         State.MasterEpoch = restored.MasterEpoch;
         State.PromisedElsewhereSince = restored.HasPromisedElsewhere ? State.Now : null;
-        // Use the persisted master address only if a failover has happened (config epoch above 0). Otherwise use the configured address, which an operator may have changed since the state was saved.
+        // Use the persisted master address only if a failover has happened (config epoch above 0). Otherwise use the configured address, which an operator may
+        // have changed since the state was saved.
         if (restored.ConfigEpoch > 0 && restored.Address != State.Master.Address)
         {
             State.Master = new WatchedMaster(State, restored.Address);
@@ -565,7 +586,8 @@ public sealed class MasterMonitor
 
         State.Master.IsConfirmed = restored.IsConfirmed;
         HostPort[] known = [restored.Address, .. restored.Replicas];
-        // Restore the persisted replicas only if the configured master is one of the persisted nodes. Otherwise that master belongs to another cluster, and those nodes must not be made to replicate from it.
+        // Restore the persisted replicas only if the configured master is one of the persisted nodes. Otherwise that master belongs to another cluster, and
+        // those nodes must not be made to replicate from it.
         foreach (var address in known.Contains(State.Master.Address) ? known : [])
         {
             if (address != State.Master.Address && State.FindReplica(address) is null)

@@ -69,6 +69,9 @@ public sealed record MasterSettings
     /// <summary>The names that the sentinel must use for commands that were renamed on the monitored master and its replicas.</summary>
     public RenamedCommandNames CommandNames { get; init; } = RenamedCommandNames.Usual;
 
-    /// <summary>Whether an instance is marked as down immediately, without waiting for <see cref="DownAfterMs"/>, when its connection breaks and the reconnect is refused. That shows that its process is gone, so waiting would only prolong the outage.</summary>
+    /// <summary>
+    /// Whether an instance is marked as down immediately, without waiting for <see cref="DownAfterMs"/>, when its connection breaks and the reconnect is
+    /// refused. That shows that its process is gone, so waiting would only prolong the outage.
+    /// </summary>
     public bool TrustHardEvidence { get; init; } = true;
 }

@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The state shared by the components of one <see cref="MasterMonitor"/>: the watched instances, the epochs and votes, the current time, and the effects produced for the current input. It holds only data and small helpers; the logic is in the components.</summary>
+/// <summary>
+/// The state shared by the components of one <see cref="MasterMonitor"/>: the watched instances, the epochs and votes, the current time, and the effects
+/// produced for the current input. It holds only data and small helpers; the logic is in the components.
+/// </summary>
 internal sealed class MonitorState
 {
     private const int TimelinesMax = 32;
@@ -70,13 +73,17 @@ internal sealed class MonitorState
     /// <summary>This sentinel started without state, and may have voted in epochs that it does not remember.</summary>
     public bool MayHaveForgotten { get; set; }
 
-    /// <summary>The address, as this sentinel knows it, of the node that holds this sentinel's lease grant or may still hold one from before the sentinel restarted.</summary>
+    /// <summary>
+    /// The address, as this sentinel knows it, of the node that holds this sentinel's lease grant or may still hold one from before the sentinel restarted.
+    /// </summary>
     public HostPort? LeaseHolder { get; set; }
 
     /// <summary>An unknown node may hold a lease grant from before a restart.</summary>
     public bool HasUnknownLeaseHolder { get; set; }
 
-    /// <summary>When this sentinel last saved or restored a state that records a lease grant to a node other than the master; null if the saved state has no such grant.</summary>
+    /// <summary>
+    /// When this sentinel last saved or restored a state that records a lease grant to a node other than the master; null if the saved state has no such grant.
+    /// </summary>
     public long? PromisedElsewhereSince { get; set; }
 
     /// <summary>The last master epoch granted in a shard with a quorum, and the master that got it.</summary>
@@ -107,7 +114,9 @@ internal sealed class MonitorState
     /// <summary>The master address that clients are given.</summary>
     public HostPort CurrentAddress => NewMaster?.Address ?? Master.Address;
 
-    /// <summary>The master and its replicas. The array is cached until they change, because the monitor iterates over it several times for every input.</summary>
+    /// <summary>
+    /// The master and its replicas. The array is cached until they change, because the monitor iterates over it several times for every input.
+    /// </summary>
     public WatchedInstance[] Instances
     {
         get
@@ -128,7 +137,10 @@ internal sealed class MonitorState
     /// <summary>Maps each instance's host name to the IP address at which the instance was last reached.</summary>
     public Dictionary<string, string> ReachedHosts { get; } = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Returns an instance's address as it is reported to clients, which may have an IP address in place of the host name. Sentinels and nodes keep using the host name among themselves.</summary>
+    /// <summary>
+    /// Returns an instance's address as it is reported to clients, which may have an IP address in place of the host name. Sentinels and nodes keep using the
+    /// host name among themselves.
+    /// </summary>
     public HostPort Shown(HostPort address) =>
         Identity.TellsAddresses && ReachedHosts.TryGetValue(address.Host, out var reached) ? address with { Host = reached } : address;
 
@@ -178,7 +190,8 @@ internal sealed class MonitorState
         }
 
         (from, to) = (Shown(from), Shown(to));
-        // The script's arguments, as documented in Redis's sentinel.conf: <master-name> <role> <state> <from-ip> <from-port> <to-ip> <to-port>. The state is always "start".
+        // The script's arguments, as documented in Redis's sentinel.conf: <master-name> <role> <state> <from-ip> <from-port> <to-ip> <to-port>. The state is
+        // always "start".
         Outbox.Add(new RunScript(
             [script, Settings.Name, isLeader ? "leader" : "observer", "start", from.Host, Text(from.Port), to.Host, Text(to.Port)]));
     }

@@ -22,5 +22,6 @@ if (exitCode != ExitCodes.Ok && parsed.Errors.Count > 0 && args[0] == StatusComm
     return StatusCommand.Unknown;
 }
 
-// For command-line syntax errors, only backup, restore and copy return the exit code for a wrong configuration. The other commands keep the parser's exit code, which they had in earlier releases.
+// For command-line syntax errors, only backup, restore and copy return the exit code for a wrong configuration. The other commands keep the parser's exit code,
+// which they had in earlier releases.
 return exitCode != ExitCodes.Ok && parsed.Errors.Count > 0 && jobs.Any(job => job.Name == args[0]) ? ExitCodes.WrongConfiguration : exitCode;

@@ -49,7 +49,9 @@ internal sealed class StopSignals : IDisposable
     /// <summary>Whether the first signal was SIGINT.</summary>
     public bool IsInterrupt { get; private set; }
 
-    /// <summary>Cancelled when the process must end even if data is lost: by another signal after <see cref="OnStopRefused"/>, or by <see cref="ForceStop"/>.</summary>
+    /// <summary>
+    /// Cancelled when the process must end even if data is lost: by another signal after <see cref="OnStopRefused"/>, or by <see cref="ForceStop"/>.
+    /// </summary>
     public CancellationToken Forced => _insisted.Token;
 
     /// <summary>Records that a stop was refused because it would lose data, so the next signal forces it.</summary>

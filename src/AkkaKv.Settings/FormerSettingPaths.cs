@@ -11,7 +11,10 @@ public static class FormerSettingPaths
     /// <summary>Maps a setting's path from an earlier release to its current path; any other path is returned unchanged.</summary>
     public static string Resolve(string path) => Moved.GetValueOrDefault(path, path);
 
-    /// <summary>Moves a setting saved by CONFIG REWRITE from its former path to its current one. If the setting was saved while the configuration had no value for it, its fingerprint is changed to that of an empty string, the new path's default in reference.conf.</summary>
+    /// <summary>
+    /// Moves a setting saved by CONFIG REWRITE from its former path to its current one. If the setting was saved while the configuration had no value for it,
+    /// its fingerprint is changed to that of an empty string, the new path's default in reference.conf.
+    /// </summary>
     internal static RewrittenSetting Resolve(RewrittenSetting setting) => Moved.TryGetValue(setting.Path, out var path)
         ? new RewrittenSetting(
             path, setting.Text, setting.InsteadOf == RewrittenSettings.FingerprintOf(null) ? RewrittenSettings.FingerprintOf("") : setting.InsteadOf)

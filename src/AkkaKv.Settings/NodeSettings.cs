@@ -27,7 +27,9 @@ public sealed record NodeSettings
     /// <summary>Whether <see cref="Name"/> was configured. If not, the node's address serves as its name, and may differ at the next start.</summary>
     public bool IsNamed { get; init; }
 
-    /// <summary>The folder name of <see cref="StateDirectory"/>. It is the node's name, or the node's former name if the node was renamed after the folder was created.</summary>
+    /// <summary>
+    /// The folder name of <see cref="StateDirectory"/>. It is the node's name, or the node's former name if the node was renamed after the folder was created.
+    /// </summary>
     public string StateFolder { get => field ?? Name; init; }
 
     /// <summary>This process's own directory in <see cref="DataDir"/>, so that several processes can share one.</summary>

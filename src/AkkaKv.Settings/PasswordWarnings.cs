@@ -2,7 +2,10 @@ using AkkaKv.Network.Tls;
 
 namespace AkkaKv.Settings;
 
-/// <summary>Finds passwords that are probably missing from the configuration. These are warnings rather than errors, because a process cannot see the other nodes' configurations.</summary>
+/// <summary>
+/// Finds passwords that are probably missing from the configuration. These are warnings rather than errors, because a process cannot see the other nodes'
+/// configurations.
+/// </summary>
 public static class PasswordWarnings
 {
     private const string ExampleSecret = "only-for-trying-out";

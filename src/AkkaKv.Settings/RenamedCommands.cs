@@ -9,7 +9,9 @@ namespace AkkaKv.Settings;
 /// </summary>
 internal static class RenamedCommands
 {
-    /// <summary>Returns the command table with the configured renames applied. Error messages omit the new command names, because they may be secrets.</summary>
+    /// <summary>
+    /// Returns the command table with the configured renames applied. Error messages omit the new command names, because they may be secrets.
+    /// </summary>
     public static CommandTable Read(SettingsReader reader, string path)
     {
         var commands = CommandTable.Default;

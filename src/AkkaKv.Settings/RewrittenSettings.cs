@@ -9,7 +9,9 @@ namespace AkkaKv.Settings;
 /// <summary>One setting saved by CONFIG REWRITE.</summary>
 /// <param name="Path">The setting's full path.</param>
 /// <param name="Text">The setting's saved value; null: the value that the configuration declares was removed.</param>
-/// <param name="InsteadOf">A fingerprint (<see cref="RewrittenSettings.FingerprintOf"/>) of the value that the configuration had for this setting when CONFIG REWRITE ran.</param>
+/// <param name="InsteadOf">
+/// A fingerprint (<see cref="RewrittenSettings.FingerprintOf"/>) of the value that the configuration had for this setting when CONFIG REWRITE ran.
+/// </param>
 public sealed record RewrittenSetting(string Path, string? Text, string InsteadOf);
 
 /// <summary>

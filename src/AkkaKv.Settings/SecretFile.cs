@@ -10,7 +10,10 @@ public sealed record SecretFile(string Setting, string Path)
     /// <summary>The secret's current value.</summary>
     public RotatingSecret Secret { get; } = new(SecretPair.None);
 
-    /// <summary>The paths of the secret's file and of its <c>.previous</c> file, in the order in which they must be read. A rotation writes the <c>.previous</c> file first, so a reader never sees the new secret without the old one.</summary>
+    /// <summary>
+    /// The paths of the secret's file and of its <c>.previous</c> file, in the order in which they must be read. A rotation writes the <c>.previous</c> file
+    /// first, so a reader never sees the new secret without the old one.
+    /// </summary>
     public IReadOnlyList<string> Paths => [Path, PreviousPath];
 
     /// <summary>Whether the secret decrypts a private key. Such a secret may be empty, and changes together with the key.</summary>
@@ -27,7 +30,9 @@ public sealed record SecretFile(string Setting, string Path)
 
     private string PreviousPath => Path + ".previous";
 
-    /// <summary>Extracts the secret from file contents that were read from <see cref="Paths"/>. Returns an error message if the secret is unusable, otherwise null.</summary>
+    /// <summary>
+    /// Extracts the secret from file contents that were read from <see cref="Paths"/>. Returns an error message if the secret is unusable, otherwise null.
+    /// </summary>
     public string? TryRead(FileContents contents, out SecretPair secret)
     {
         secret = SecretPair.None;

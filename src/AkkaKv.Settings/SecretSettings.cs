@@ -18,7 +18,10 @@ public static class SecretSettings
     /// <summary>The setting that names the file of a secret.</summary>
     public static string FileSettingOf(string path) => path + FileSuffix;
 
-    /// <summary>For a secret setting <c>X</c>, returns <c>X-file</c>, which reads the same secret from a file, and vice versa. Returns null for settings that are not secrets.</summary>
+    /// <summary>
+    /// For a secret setting <c>X</c>, returns <c>X-file</c>, which reads the same secret from a file, and vice versa. Returns null for settings that are not
+    /// secrets.
+    /// </summary>
     public static string? AlternativeOf(string path) =>
         Is(path) ? FileSettingOf(path)
         : path.EndsWith(FileSuffix, StringComparison.Ordinal) && Is(path[..^FileSuffix.Length]) ? path[..^FileSuffix.Length]

@@ -182,7 +182,9 @@ public sealed record WatchedMasterSettings
     /// <summary>Whether an instance counts as down before <see cref="DownAfter"/> has passed, if its connection breaks and it refuses a new one.</summary>
     public required bool TrustHardEvidence { get; init; }
 
-    /// <summary>How much longer than <see cref="DownAfter"/> a restarted master may take to load its data before it counts as down; zero for no limit.</summary>
+    /// <summary>
+    /// How much longer than <see cref="DownAfter"/> a restarted master may take to load its data before it counts as down; zero for no limit.
+    /// </summary>
     public required TimeSpan MasterRebootDownAfterPeriod { get; init; }
 
     /// <summary>How long a node may report that it is busy with one operation before it counts as down.</summary>

@@ -62,7 +62,10 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         }
     }
 
-    /// <summary>Reads the settings of all CONFIG parameters up to and including <paramref name="last"/>, in the order of reference.conf. Reading them early only changes the order in which errors are listed.</summary>
+    /// <summary>
+    /// Reads the settings of all CONFIG parameters up to and including <paramref name="last"/>, in the order of reference.conf. Reading them early only changes
+    /// the order in which errors are listed.
+    /// </summary>
     public void ReadRowsThrough(ConfigParameter last)
     {
         foreach (string path in entries.Keys.TakeWhile(path => path != last.Path).Where(ConfigTable.ByPath.ContainsKey))
@@ -145,7 +148,9 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         return string.Join(' ', words);
     }
 
-    /// <summary>Reads a password from the setting at the given path, or from the file named by the setting of the same name with the suffix <c>-file</c>.</summary>
+    /// <summary>
+    /// Reads a password from the setting at the given path, or from the file named by the setting of the same name with the suffix <c>-file</c>.
+    /// </summary>
     public string Password(string path) => Secrets.Read(path).Current;
 
     /// <summary>Reads a boolean setting: on/off, yes/no or true/false.</summary>

@@ -7,7 +7,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 
-/// <summary>The file in a data node's directory that records which shard the node was assigned to by automatic sharding (<see cref="AutoShardSettings"/>).</summary>
+/// <summary>
+/// The file in a data node's directory that records which shard the node was assigned to by automatic sharding (<see cref="AutoShardSettings"/>).
+/// </summary>
 /// <param name="disk">The disk that holds the shard assignment file.</param>
 /// <param name="directory">The data node's own directory.</param>
 public sealed class ShardAssignmentFile(IDisk disk, string directory)
@@ -15,7 +17,10 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
     /// <summary>The name of the shard assignment file.</summary>
     public const string Name = "place.json";
 
-    /// <summary>The name of the directory to which a node's data files are moved when it loses its shard assignment. An existing directory of that name is renamed with a number, never deleted.</summary>
+    /// <summary>
+    /// The name of the directory to which a node's data files are moved when it loses its shard assignment. An existing directory of that name is renamed with
+    /// a number, never deleted.
+    /// </summary>
     private const string FormerName = "former";
 
     private const string BeingPutAsideName = "former.new";

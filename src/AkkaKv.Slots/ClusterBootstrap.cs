@@ -18,7 +18,9 @@ public sealed class ClusterBootstrap
     /// <summary>The interval between two gossip rounds.</summary>
     private const long AskEveryMs = 200;
 
-    /// <summary>The number of known nodes that a node contacts per gossip round after a recent change. At this rate a change reaches a thousand nodes in ten rounds.</summary>
+    /// <summary>
+    /// The number of known nodes that a node contacts per gossip round after a recent change. At this rate a change reaches a thousand nodes in ten rounds.
+    /// </summary>
     private const int PeersPerRound = 3;
 
     private const long NewsMs = 1_000;
@@ -73,7 +75,10 @@ public sealed class ClusterBootstrap
     /// <summary>The state of all known nodes as text, which <see cref="MergeGossip"/> reads.</summary>
     public string ToGossip() => _told ??= string.Join('\n', _nodes.Values);
 
-    /// <summary>Sets this node's host to the one that clients use to reach it. Returns false if the host is unchanged, or if this node has already met other nodes, which know it by its old address.</summary>
+    /// <summary>
+    /// Sets this node's host to the one that clients use to reach it. Returns false if the host is unchanged, or if this node has already met other nodes,
+    /// which know it by its old address.
+    /// </summary>
     public bool TrySetHost(string host, long now)
     {
         if (!IsAlone || host == Own.Node.Host)
@@ -199,7 +204,10 @@ public sealed class ClusterBootstrap
     /// </summary>
     public bool MayBegin(long now) => Joined is { } cluster && (now - _changedAt >= QuietMs || cluster.Shards.Any(IsIn));
 
-    /// <summary>Returns this node's shard in the cluster that it joins: the shard that already lists it, else the shard of the master that it will replicate, else a new shard of its own.</summary>
+    /// <summary>
+    /// Returns this node's shard in the cluster that it joins: the shard that already lists it, else the shard of the master that it will replicate, else a new
+    /// shard of its own.
+    /// </summary>
     public BootstrappedShard ShardInJoined()
     {
         if (Joined?.Shards.FirstOrDefault(IsIn) is { } first)

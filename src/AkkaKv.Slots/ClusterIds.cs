@@ -15,7 +15,10 @@ public static class ClusterIds
     /// <summary>Whether the text is a valid cluster id.</summary>
     public static bool IsId(string text) => text.Length == Length && text.All(char.IsAsciiHexDigitLower);
 
-    /// <summary>Whether two processes' cluster ids allow them to exchange control messages and data. A process that has not learned its cluster's id yet does not match a process that has an id. If both belong to the same cluster, the former learns the id within a second.</summary>
+    /// <summary>
+    /// Whether two processes' cluster ids allow them to exchange control messages and data. A process that has not learned its cluster's id yet does not match
+    /// a process that has an id. If both belong to the same cluster, the former learns the id within a second.
+    /// </summary>
     public static bool Match(string own, string other) => own.Length == 0 || other.Length == 0 || own == other;
 
     /// <summary>Whether two processes are known to belong to different clusters.</summary>

@@ -39,7 +39,9 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
     /// <summary>Returns a cluster view with the given shard, unless a later epoch of that shard is known.</summary>
     public ClusterView With(Shard shard) => With([shard]);
 
-    /// <summary>Returns a copy of this cluster view in which the given shards are added or updated. A shard is skipped if the view already has it with a later epoch.</summary>
+    /// <summary>
+    /// Returns a copy of this cluster view in which the given shards are added or updated. A shard is skipped if the view already has it with a later epoch.
+    /// </summary>
     public ClusterView With(IEnumerable<Shard> told)
     {
         var news = told.Where(shard => Find(shard.Name) is not { } known || (known.Epoch <= shard.Epoch && !known.Equals(shard))).ToList();

@@ -6,14 +6,22 @@ namespace AkkaKv.Slots;
 /// <param name="Fraction">The fraction of the source shard's slots or load to move. It is above 0, and 1 means everything.</param>
 public sealed record RebalanceMove(string From, string To, double Fraction)
 {
-    /// <summary>How slot count, memory and command rate are weighted in the load of which a fraction is to move; null if the fraction is of the number of slots.</summary>
+    /// <summary>
+    /// How slot count, memory and command rate are weighted in the load of which a fraction is to move; null if the fraction is of the number of slots.
+    /// </summary>
     public LoadWeights? Weights { get; init; }
 }
 
-/// <summary>Plans the slot moves that rebalance a cluster. It first empties shards that are leaving, then gives new shards their share, and then evens out memory use and command rates if the load is high enough to justify a move. At low load it leaves slot counts to the operator, so a shard that was emptied stays empty.</summary>
+/// <summary>
+/// Plans the slot moves that rebalance a cluster. It first empties shards that are leaving, then gives new shards their share, and then evens out memory use
+/// and command rates if the load is high enough to justify a move. At low load it leaves slot counts to the operator, so a shard that was emptied stays empty.
+/// </summary>
 public static class RebalancePlanner
 {
-    /// <summary>The fraction by which a shard's load may exceed the average before it is rebalanced. Rebalancing aims for the average itself, so that a small change in load does not trigger another move.</summary>
+    /// <summary>
+    /// The fraction by which a shard's load may exceed the average before it is rebalanced. Rebalancing aims for the average itself, so that a small change in
+    /// load does not trigger another move.
+    /// </summary>
     public const double Tolerance = 0.25;
 
     private const long BytesMin = 256L * 1024 * 1024;
@@ -53,7 +61,11 @@ public static class RebalancePlanner
     public static bool HasItsShare(SlotMap map, string shardName, int shardCount) =>
         map.RangesOf(shardName).Sum(range => range.Count) >= (1 - Tolerance) * KeySlot.Count / shardCount;
 
-    /// <summary>Plans a slot move from a shard that is leaving the cluster to the shard with the fewest slots, filling the target to about the average. It moves all remaining slots if every shard is already near the average, or if only a few would be left: the leaving shard would be stuck with just those few if its nodes came back.</summary>
+    /// <summary>
+    /// Plans a slot move from a shard that is leaving the cluster to the shard with the fewest slots, filling the target to about the average. It moves all
+    /// remaining slots if every shard is already near the average, or if only a few would be left: the leaving shard would be stuck with just those few if its
+    /// nodes came back.
+    /// </summary>
     private static RebalanceMove PlanLeaving(SlotMap map, ShardLoad leaving, List<ShardLoad> staying)
     {
         var least = staying.MinBy(load => SlotsOf(map, load))!;
@@ -84,7 +96,9 @@ public static class RebalancePlanner
 
     private static int SlotsOf(SlotMap map, ShardLoad load) => map.RangesOf(load.ShardName).Sum(range => range.Count);
 
-    /// <summary>Returns a shard's fraction of the cluster's total load, from 0 to 1, and how much slot count, memory and command rate each contribute to that fraction.</summary>
+    /// <summary>
+    /// Returns a shard's fraction of the cluster's total load, from 0 to 1, and how much slot count, memory and command rate each contribute to that fraction.
+    /// </summary>
     private static (ShardLoad Load, double Share, LoadWeights? Weights) ShareOf(ShardLoad load, SlotMap map, ShardLoad all, bool withSlots)
     {
         var (withBytes, withCommands) = (all.Bytes >= BytesMin, all.CommandsPerSecond >= CommandsPerSecondMin);

@@ -17,7 +17,10 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     /// <summary>How long an imbalance must last before slots move, so that a bulk load does not trigger a move.</summary>
     private const long UnevenMs = 60_000;
 
-    /// <summary>While the shards are balanced, the rebalancing planner runs only about this many times in the period in which every shard reports its load once, because each run examines all shards.</summary>
+    /// <summary>
+    /// While the shards are balanced, the rebalancing planner runs only about this many times in the period in which every shard reports its load once, because
+    /// each run examines all shards.
+    /// </summary>
     private const int PlansPerRound = 8;
 
     private readonly Dictionary<string, (ShardLoad Load, long At)> _loads = new(StringComparer.Ordinal);

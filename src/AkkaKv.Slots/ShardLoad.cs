@@ -9,6 +9,8 @@ public sealed record ShardLoad(string ShardName, long Bytes, long CommandsPerSec
     /// <summary>Whether the shard is to be drained of all its slots.</summary>
     public bool Leaves { get; init; }
 
-    /// <summary>Whether the shard was asked to give up load but found no hash slots worth moving, because a single slot carries nearly all of its load.</summary>
+    /// <summary>
+    /// Whether the shard was asked to give up load but found no hash slots worth moving, because a single slot carries nearly all of its load.
+    /// </summary>
     public bool IsIndivisible { get; init; }
 }

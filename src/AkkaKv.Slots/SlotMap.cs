@@ -13,7 +13,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
 
     private readonly ushort[] _owners;
 
-    /// <summary>All assigned slots as ranges, in ascending order. Building, sending and reading a slot map must work on these ranges rather than on single slots, because at the end of a slot move client requests are paused until that is done.</summary>
+    /// <summary>
+    /// All assigned slots as ranges, in ascending order. Building, sending and reading a slot map must work on these ranges rather than on single slots,
+    /// because at the end of a slot move client requests are paused until that is done.
+    /// </summary>
     private readonly SlotSpan[] _spans;
 
     private bool[]? _hasSlots;
@@ -166,10 +169,15 @@ public sealed class SlotMap : IEquatable<SlotMap>
         return Array.FindAll(_spans, span => _owners[span.Range.First] == index);
     }
 
-    /// <summary>Returns the next version of the slot map, in which the given slot move has begun; null if the move is not possible. If the target shard is new, it is added to the map.</summary>
+    /// <summary>
+    /// Returns the next version of the slot map, in which the given slot move has begun; null if the move is not possible. If the target shard is new, it is
+    /// added to the map.
+    /// </summary>
     public SlotMap? Begin(SlotMove move) => With(move)?.Next();
 
-    /// <summary>Returns the next version of the slot map, in which the given move is complete and its slots belong to the target shard; null if there is no such move.</summary>
+    /// <summary>
+    /// Returns the next version of the slot map, in which the given move is complete and its slots belong to the target shard; null if there is no such move.
+    /// </summary>
     public SlotMap? Complete(string moveId) =>
         Moves.FirstOrDefault(move => move.Id == moveId) is { } move ? Assign(move.Slots, move.To, isHandedOver: true) : null;
 
@@ -177,10 +185,16 @@ public sealed class SlotMap : IEquatable<SlotMap>
     public SlotMap? Cancel(string moveId) =>
         Moves.Any(move => move.Id == moveId) ? new SlotMap(Version + 1, Shards, _owners, _spans, [.. Moves.Where(move => move.Id != moveId)]) : null;
 
-    /// <summary>Returns the next version of the slot map, in which the given slots belong to <paramref name="shard"/>, which is added if it is new. This moves no keys: slots that may hold keys need a <see cref="SlotMove"/>.</summary>
+    /// <summary>
+    /// Returns the next version of the slot map, in which the given slots belong to <paramref name="shard"/>, which is added if it is new. This moves no keys:
+    /// slots that may hold keys need a <see cref="SlotMove"/>.
+    /// </summary>
     public SlotMap With(IEnumerable<SlotRange> slots, string shard) => Assign([.. slots], shard, isHandedOver: false);
 
-    /// <summary>Whether this slot map equals <paramref name="earlier"/> or could have evolved from it. Every slot that this map shows as not reassigned since the earlier version must have the same assignment in both maps.</summary>
+    /// <summary>
+    /// Whether this slot map equals <paramref name="earlier"/> or could have evolved from it. Every slot that this map shows as not reassigned since the
+    /// earlier version must have the same assignment in both maps.
+    /// </summary>
     public bool Follows(SlotMap earlier) => Version <= earlier.Version ? Equals(earlier) : Array.TrueForAll(_spans, span =>
         span.Since > earlier.Version
         || (earlier.SpanOf(span.Range.First) is var before && before.Since == span.Since && before.Range.Last >= span.Range.Last
@@ -235,7 +249,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
         return new SlotMap(Version, With(move.To), _owners, _spans, [.. Moves, move]);
     }
 
-    /// <summary>Returns the list of shards with the given shard added. Other components refer to shards by index, so a shard keeps its index even after losing all its slots. A new shard reuses the index of an unused shard only when the list is very long.</summary>
+    /// <summary>
+    /// Returns the list of shards with the given shard added. Other components refer to shards by index, so a shard keeps its index even after losing all its
+    /// slots. A new shard reuses the index of an unused shard only when the list is very long.
+    /// </summary>
     private List<string> With(string shard)
     {
         var shards = Shards.ToList();

@@ -9,7 +9,9 @@ namespace AkkaKv.Slots;
 /// <param name="leaseMaxMs">The maximum duration of a lease.</param>
 public sealed class SlotServingPolicy(string shardName, long leaseMaxMs)
 {
-    /// <summary>Each entry says that hash slots assigned after slot map version <c>Version</c> may still be served by their previous owner until the time <c>Until</c>.</summary>
+    /// <summary>
+    /// Each entry says that hash slots assigned after slot map version <c>Version</c> may still be served by their previous owner until the time <c>Until</c>.
+    /// </summary>
     private readonly Queue<(long Version, long Until)> _known = new();
     private int _index = -1;
 
@@ -24,7 +26,8 @@ public sealed class SlotServingPolicy(string shardName, long leaseMaxMs)
             return;
         }
 
-        // Newly assigned hash slots are served only after their previous owner's lease has expired. Slots assigned in slot map version 1 had no previous owner. A restarted node does not know which slots it had, so it waits for all slots assigned after version 1.
+        // Newly assigned hash slots are served only after their previous owner's lease has expired. Slots assigned in slot map version 1 had no previous owner.
+        // A restarted node does not know which slots it had, so it waits for all slots assigned after version 1.
         if (map.Version > 1)
         {
             _known.Enqueue((Math.Max(1, Map?.Version ?? 0), now + leaseMaxMs));
@@ -44,10 +47,15 @@ public sealed class SlotServingPolicy(string shardName, long leaseMaxMs)
     /// </summary>
     public bool IsMovedByAnother(int slot) => Map is { Moves.Count: > 0 } map && Owns(slot) && map.MoveOf(slot) is { } move && move.Id != OwnMove;
 
-    /// <summary>Whether any newly assigned hash slot may still be waiting for its previous owner's lease to expire. If false, callers can skip <see cref="IsAwaited"/>.</summary>
+    /// <summary>
+    /// Whether any newly assigned hash slot may still be waiting for its previous owner's lease to expire. If false, callers can skip <see cref="IsAwaited"/>.
+    /// </summary>
     public bool MayAwaitAny => _known.Count > 0;
 
-    /// <summary>Whether the shard owns the hash slot but must wait for the previous owner's lease to expire before serving it. No wait is needed if the previous owner handed the slot over, because it has then stopped serving it.</summary>
+    /// <summary>
+    /// Whether the shard owns the hash slot but must wait for the previous owner's lease to expire before serving it. No wait is needed if the previous owner
+    /// handed the slot over, because it has then stopped serving it.
+    /// </summary>
     public bool IsAwaited(int slot, long now)
     {
         while (_known.TryPeek(out var oldest) && now >= oldest.Until)

@@ -17,7 +17,10 @@ public readonly record struct SlotSpan(SlotRange Range, long Since, bool IsHande
             SlotRange.Parse(parts[0]), parts.Length == 1 ? 1 : long.Parse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture), text.EndsWith('!'));
     }
 
-    /// <summary>Formats the slot span as <c>0-5460</c>, as <c>7-9@3</c> if the slots were assigned in slot map version 3, or as <c>7-9@3!</c> if their previous shard also handed them over with all their keys.</summary>
+    /// <summary>
+    /// Formats the slot span as <c>0-5460</c>, as <c>7-9@3</c> if the slots were assigned in slot map version 3, or as <c>7-9@3!</c> if their previous shard
+    /// also handed them over with all their keys.
+    /// </summary>
     public override string ToString() =>
         Since == 1 ? Range.ToString() : string.Create(CultureInfo.InvariantCulture, $"{Range}@{Since}{(IsHandedOver ? "!" : "")}");
 }

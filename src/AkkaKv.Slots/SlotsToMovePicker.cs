@@ -14,14 +14,20 @@ public static class SlotsToMovePicker
     /// <summary>The smallest fraction of a shard's load that is worth a move, unless the request itself is small.</summary>
     private const double GainMin = 0.05;
 
-    /// <summary>Picks slots that together carry at least the requested fraction of the shard's load. The shard keeps at least one slot, unless all of its load is to move.</summary>
+    /// <summary>
+    /// Picks slots that together carry at least the requested fraction of the shard's load. The shard keeps at least one slot, unless all of its load is to
+    /// move.
+    /// </summary>
     /// <param name="owned">The shard's slots, in ascending order.</param>
     /// <param name="partOf">Gives a slot's fraction of the shard's total load.</param>
     /// <param name="fraction">The fraction of the shard's load that is to move.</param>
     public static IReadOnlyList<SlotRange> AtLeast(IReadOnlyList<int> owned, Func<int, double> partOf, double fraction) =>
         fraction >= 1 ? Join(owned) : Join(Take(owned, partOf, fraction, double.PositiveInfinity));
 
-    /// <summary>Picks slots that together carry about the requested fraction of the shard's load, skipping any that would overshoot it too far, such as the slot of a hot key. Returns none if the picked slots carry too little load to be worth a move.</summary>
+    /// <summary>
+    /// Picks slots that together carry about the requested fraction of the shard's load, skipping any that would overshoot it too far, such as the slot of a
+    /// hot key. Returns none if the picked slots carry too little load to be worth a move.
+    /// </summary>
     /// <inheritdoc cref="AtLeast"/>
     public static IReadOnlyList<SlotRange> About(IReadOnlyList<int> owned, Func<int, double> partOf, double fraction)
     {

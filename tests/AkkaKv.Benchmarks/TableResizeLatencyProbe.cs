@@ -2,7 +2,12 @@ using System.Diagnostics;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>Checks that resizing the hash table never stalls a command: adds and removes keys, times every change, and prints the slowest. The same run is repeated, to distinguish a change that is always slow from one that the machine delayed once. CPU time serves as a second check. Reading it takes a system call, so it is measured per group of <see cref="KeyChangeTimer.GroupSize"/> changes, which gives an upper bound for each change. A baseline of similar length on a preallocated array shows the machine's own stalls, which a virtual machine counts as CPU time.</summary>
+/// <summary>
+/// Checks that resizing the hash table never stalls a command: adds and removes keys, times every change, and prints the slowest. The same run is repeated, to
+/// distinguish a change that is always slow from one that the machine delayed once. CPU time serves as a second check. Reading it takes a system call, so it is
+/// measured per group of <see cref="KeyChangeTimer.GroupSize"/> changes, which gives an upper bound for each change. A baseline of similar length on a
+/// preallocated array shows the machine's own stalls, which a virtual machine counts as CPU time.
+/// </summary>
 internal static class TableResizeLatencyProbe
 {
     private const int Rounds = 3;

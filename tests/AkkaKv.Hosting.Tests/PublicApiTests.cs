@@ -27,7 +27,9 @@ public sealed class PublicApiTests
         Assert.Equal(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "PublicApi.txt")), api.ToString());
     }
 
-    /// <summary>Formats a public member for the API listing. Returns null for special methods, such as property accessors, which are not listed separately.</summary>
+    /// <summary>
+    /// Formats a public member for the API listing. Returns null for special methods, such as property accessors, which are not listed separately.
+    /// </summary>
     private static string? Describe(MemberInfo member) => member switch
     {
         ConstructorInfo constructor => $"{constructor.DeclaringType!.Name}({Parameters(constructor)})",

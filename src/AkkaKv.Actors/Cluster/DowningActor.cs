@@ -43,7 +43,8 @@ internal sealed class DowningActor : HandlerActor
     {
         var (self, interval) = (Self, TimeSpan.FromMilliseconds(CheckIntervalMs));
 
-        // Reachability is checked on the scheduler's thread, so the downing actor is not woken while all members are reachable. The actor is woken once more after the last member becomes reachable again, to reset the downing policy's timers.
+        // Reachability is checked on the scheduler's thread, so the downing actor is not woken while all members are reachable. The actor is woken once more
+        // after the last member becomes reachable again, to reset the downing policy's timers.
         _looking = Context.System.Scheduler.Advanced.ScheduleRepeatedlyCancelable(interval, interval, () =>
         {
             if (_sawUnreachable || _cluster.State.Unreachable.Count > 0)
@@ -89,7 +90,10 @@ internal sealed class DowningActor : HandlerActor
         }
     }
 
-    /// <summary>Tells the cluster leaders which members marked unreachable are known to be alive. The leader is the first reachable member, but each member sees itself as reachable, so all members ordered before the leader also consider themselves leader and are told too.</summary>
+    /// <summary>
+    /// Tells the cluster leaders which members marked unreachable are known to be alive. The leader is the first reachable member, but each member sees itself
+    /// as reachable, so all members ordered before the leader also consider themselves leader and are told too.
+    /// </summary>
     private void ReportReached(ClusterEvent.CurrentClusterState state)
     {
         List<int> uids = [.. state.Unreachable.Where(member => HasSeenGossip(member, state)).Select(member => member.UniqueAddress.Uid)];

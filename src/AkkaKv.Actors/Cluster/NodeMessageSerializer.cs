@@ -311,7 +311,9 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         };
     }
 
-    /// <summary>Whether the message has more fields to read. New fields are always added at the end of a message, where older versions neither write nor read them.</summary>
+    /// <summary>
+    /// Whether the message has more fields to read. New fields are always added at the end of a message, where older versions neither write nor read them.
+    /// </summary>
     private static bool HasMore(BinaryReader reader) => reader.BaseStream.Position < reader.BaseStream.Length;
 
     private static void WriteMemory(BinaryWriter writer, NodeAnnouncement announcement)
@@ -427,7 +429,10 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             share with { Weights = HasMore(reader) ? new LoadWeights(reader.ReadDouble(), reader.ReadDouble(), reader.ReadDouble()) : null }, version);
     }
 
-    /// <summary>Writes a sentinel's status report in compressed form. With many masters the report would exceed the remoting frame size, and it is repetitive enough to compress well.</summary>
+    /// <summary>
+    /// Writes a sentinel's status report in compressed form. With many masters the report would exceed the remoting frame size, and it is repetitive enough to
+    /// compress well.
+    /// </summary>
     private static void WriteCompressed(BinaryWriter writer, byte[] bytes)
     {
         writer.Write(bytes.Length);

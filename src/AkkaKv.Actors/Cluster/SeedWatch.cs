@@ -154,7 +154,8 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
             return;
         }
 
-        // If the sender is not a member of this cluster, query it in return: this node may be the one that must rejoin, and the sender may be the only node that it knows in the other cluster.
+        // If the sender is not a member of this cluster, query it in return: this node may be the one that must rejoin, and the sender may be the only node
+        // that it knows in the other cluster.
         var isMember = IsMember(asker, asked.Uid);
         if (!isMember || asked.IsStranger)
         {
@@ -213,7 +214,10 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         _cluster.Down(node);
     }
 
-    /// <summary>Handles another node's refusal of this node's connections. Earlier AkkaKv versions refuse a removed member for days, and so never answer its membership queries. Later versions refuse it for only a second or two, until Akka prunes its list of refused nodes.</summary>
+    /// <summary>
+    /// Handles another node's refusal of this node's connections. Earlier AkkaKv versions refuse a removed member for days, and so never answer its membership
+    /// queries. Later versions refuse it for only a second or two, until Akka prunes its list of refused nodes.
+    /// </summary>
     private void OnQuarantined(ThisActorSystemQuarantinedEvent quarantined)
     {
         var node = quarantined.RemoteAddress;
@@ -244,7 +248,10 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     private bool IsMember(Address address, int uid) =>
         _cluster.State.Members.Any(member => member.Address.Equals(address) && member.UniqueAddress.Uid == uid && !IsDown(member));
 
-    /// <summary>A member that has joined another cluster can stay in this cluster's member list with status Down, because Akka removes a downed member only while it is unreachable.</summary>
+    /// <summary>
+    /// A member that has joined another cluster can stay in this cluster's member list with status Down, because Akka removes a downed member only while it is
+    /// unreachable.
+    /// </summary>
     private static bool IsDown(Member member) => member.Status == MemberStatus.Down;
 
     private static bool IsStaying(Member member) => member.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up;

@@ -18,7 +18,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>Builds a node's actors from its settings: a local actor system for the data and router roles and, if the node is in a cluster, the separate <see cref="ClusterActors"/>.</summary>
+/// <summary>
+/// Builds a node's actors from its settings: a local actor system for the data and router roles and, if the node is in a cluster, the separate
+/// <see cref="ClusterActors"/>.
+/// </summary>
 internal sealed class NodeActors(NodeContext context) : INodeActors
 {
     private readonly NodeSettings _settings = context.Settings;

@@ -20,7 +20,9 @@ public abstract class HandlerActor : UntypedActor
     /// </summary>
     private protected virtual bool SurvivesExceptions => false;
 
-    /// <summary>Lets the actor repair its state after a message handler has thrown. Called only if the actor survives exceptions instead of being restarted.</summary>
+    /// <summary>
+    /// Lets the actor repair its state after a message handler has thrown. Called only if the actor survives exceptions instead of being restarted.
+    /// </summary>
     private protected virtual void Recover()
     {
     }

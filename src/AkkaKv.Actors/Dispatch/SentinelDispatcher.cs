@@ -7,7 +7,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.Dispatch;
 
-/// <summary>The Akka dispatcher for the sentinel actor and the node actor of a sentinel. Heartbeats only need forwarding, so they are handled on the sender's thread. Any other message may block on the disk, DNS or a process start, so the actor runs on the thread pool whenever its mailbox may contain such a message.</summary>
+/// <summary>
+/// The Akka dispatcher for the sentinel actor and the node actor of a sentinel. Heartbeats only need forwarding, so they are handled on the sender's thread.
+/// Any other message may block on the disk, DNS or a process start, so the actor runs on the thread pool whenever its mailbox may contain such a message.
+/// </summary>
 internal sealed class SentinelDispatcher : MessageDispatcher
 {
     private readonly ThreadLocal<InlineDispatcher.ThreadMailboxQueue> _trampoline = new(() => new InlineDispatcher.ThreadMailboxQueue());

@@ -16,7 +16,10 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
 {
     private static readonly long Beat = TimeSpan.FromMilliseconds(50).Ticks;
 
-    /// <summary>How long after each multiple of 50 ms the scheduler wakes up. Timers are set in whole milliseconds and can fall due slightly after the multiple, so this delay lets them all fire in one wake-up.</summary>
+    /// <summary>
+    /// How long after each multiple of 50 ms the scheduler wakes up. Timers are set in whole milliseconds and can fall due slightly after the multiple, so this
+    /// delay lets them all fire in one wake-up.
+    /// </summary>
     private static readonly long Lag = TimeSpan.FromMilliseconds(1.25).Ticks;
 
     /// <summary>The interval at which a periodic timer still fires while <see cref="IsIdle"/> says that it has no work.</summary>
@@ -118,7 +121,10 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
         }
     }
 
-    /// <summary>Rounds a timer's due time up to the next aligned wake-up time. Processes on one machine share a clock and so use the same wake-up times. A node's timers therefore fire when the sentinels' PINGs would wake it anyway.</summary>
+    /// <summary>
+    /// Rounds a timer's due time up to the next aligned wake-up time. Processes on one machine share a clock and so use the same wake-up times. A node's timers
+    /// therefore fire when the sentinels' PINGs would wake it anyway.
+    /// </summary>
     private static long OnBeat(long dueTicks, long beat) => (((dueTicks - Lag + beat - 1) / beat) * beat) + Lag;
 
     /// <summary>

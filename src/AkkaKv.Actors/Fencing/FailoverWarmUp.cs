@@ -34,7 +34,9 @@ internal static class FailoverWarmUp
         }
     }
 
-    /// <summary>Provokes a socket error as a warm-up. The first such error is slow, because two .NET assemblies each compile and fill their error code tables.</summary>
+    /// <summary>
+    /// Provokes a socket error as a warm-up. The first such error is slow, because two .NET assemblies each compile and fill their error code tables.
+    /// </summary>
     [SuppressMessage("ApiDesign", "RS0030", Justification = "The socket is never connected, and a simulation has no warm-up.")]
     private static void FailOnSocket()
     {

@@ -33,7 +33,10 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
         Receive<StartHandoverRequest>(_ => OnHandOver(Sender));
     }
 
-    /// <summary>The requests that the write fence, which blocks a master's writes when it has no lease, sends to the lease actor. They are actor messages rather than scheduled callbacks, because they must survive a restart of the actor.</summary>
+    /// <summary>
+    /// The requests that the write fence, which blocks a master's writes when it has no lease, sends to the lease actor. They are actor messages rather than
+    /// scheduled callbacks, because they must survive a restart of the actor.
+    /// </summary>
     private enum FenceRequest
     {
         RoleChanged,

@@ -65,7 +65,8 @@ internal sealed class BusyNoticeActor : HandlerActor
 
         var forMs = Math.Max(_probe.Check(_machine.Clock.MonotonicMs, lateMs), _machine.Network.LongestStallMs);
 
-        // Check an idle node for stalls less often. That is safe, because a new stall need not be reported until it has lasted for the whole reporting threshold.
+        // Check an idle node for stalls less often. That is safe, because a new stall need not be reported until it has lasted for the whole reporting
+        // threshold.
         ScheduleCheck(forMs == 0 && _probe.IsIdle ? Math.Max(_intervalMs, ReportThresholdMs) : _intervalMs);
         if (forMs >= ReportThresholdMs)
         {

@@ -109,7 +109,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
         var props = Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router, settings, rejoin ?? new RejoinState()));
 
-        // A sentinel gets a message from every node every second, so its node actor runs directly on the socket's thread. That is not done on a data node, where client requests would keep that thread busy.
+        // A sentinel gets a message from every node every second, so its node actor runs directly on the socket's thread. That is not done on a data node,
+        // where client requests would keep that thread busy.
         return keyspace.IsNobody() && !sentinel.IsNobody() ? props.WithDispatcher(ActorSystemConfiguration.SentinelDispatcher) : props;
     }
 
@@ -257,7 +258,10 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         }
     }
 
-    /// <summary>Routes a published pub/sub message. If it comes from this node's own master, it is a duplicate of one that arrives by replication; this node then announces itself again, so that the master stops sending it such copies.</summary>
+    /// <summary>
+    /// Routes a published pub/sub message. If it comes from this node's own master, it is a duplicate of one that arrives by replication; this node then
+    /// announces itself again, so that the master stops sending it such copies.
+    /// </summary>
     private void OnPublished(MessagePublished message)
     {
         if (IsFromThisNode)

@@ -29,7 +29,8 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
         Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
         Receive<ClusterMember>(member => sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status));
 
-        // Pass the shard assignment to NodeActor, because only it knows the cluster id. It drops an assignment from another cluster, and sends a valid one back as VerifiedAssignment.
+        // Pass the shard assignment to NodeActor, because only it knows the cluster id. It drops an assignment from another cluster, and sends a valid one back
+        // as VerifiedAssignment.
         Receive<ShardAssignmentNotice>(told => Context.ActorSelection($"../{ActorNames.Node}").Tell(told, Sender));
         Receive<VerifiedAssignment>(told => assignment.OnNotice(told.Assignment));
         Receive<OperatorAssignment>(assignment.OnChosen);

@@ -14,7 +14,10 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>How long a status report waits for fresh replies from other processes. <c>ShortWait</c> applies instead to processes that are down, and to health probes.</summary>
+    /// <summary>
+    /// How long a status report waits for fresh replies from other processes. <c>ShortWait</c> applies instead to processes that are down, and to health
+    /// probes.
+    /// </summary>
     private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan ShortWait = TimeSpan.FromMilliseconds(200);

@@ -17,10 +17,14 @@ internal sealed record SentinelViews(IReadOnlyList<SentinelOutlook> Views);
 /// <summary>Queries several sentinels in parallel, answers the requester when all have replied or the timeout expires, and stops.</summary>
 internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
 {
-    /// <summary>How long to wait for the first sentinel's status report. The time is generous, because the cluster is reported as down if no sentinel answers.</summary>
+    /// <summary>
+    /// How long to wait for the first sentinel's status report. The time is generous, because the cluster is reported as down if no sentinel answers.
+    /// </summary>
     private static readonly TimeSpan FirstAnswerTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long to wait for further sentinels once one has answered. It is short, so that a dead sentinel does not delay the status page for long.</summary>
+    /// <summary>
+    /// How long to wait for further sentinels once one has answered. It is short, so that a dead sentinel does not delay the status page for long.
+    /// </summary>
     private static readonly TimeSpan NextAnswerTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly List<SentinelOutlook> _views = [];
@@ -65,7 +69,8 @@ internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
             return;
         }
 
-        // A sentinel of an earlier release answers at once but with an incomplete status report, so its answer does not shorten the wait for the other sentinels.
+        // A sentinel of an earlier release answers at once but with an incomplete status report, so its answer does not shorten the wait for the other
+        // sentinels.
         if (view.Self.Id.Length > 0)
         {
             Timers.StartSingleTimer(nameof(NextAnswerTimeout), DeadlineReached.Instance, NextAnswerTimeout);

@@ -10,7 +10,10 @@ namespace AkkaKv.Actors.Remoting;
 /// Encodes and delivers one connection's heartbeat frames, which bypass Akka.Remote. A frame is a zero byte (no Akka.Remote frame begins with one), the line
 /// <c>receiver#uid sender#uid serializer manifest</c>, and the serialised message. Sender and receiver must be directly below <c>/user</c>.
 /// </summary>
-/// <remarks>A connection uses the same few heartbeat frame headers repeatedly, so each header is built or resolved once and cached. Any thread may encode frames, but only one thread at a time may deliver them.</remarks>
+/// <remarks>
+/// A connection uses the same few heartbeat frame headers repeatedly, so each header is built or resolved once and cached. Any thread may encode frames, but
+/// only one thread at a time may deliver them.
+/// </remarks>
 internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
 {
     private const int RoutesMax = 32;

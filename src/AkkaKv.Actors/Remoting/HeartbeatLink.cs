@@ -2,7 +2,11 @@ using Akka.Actor;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>Sends actor messages to one other node; thread-safe. Heartbeats are written directly to Akka.Remote's connection, because passing through Akka.Remote's five actors and three envelopes would cost several times as much as the rest of the delivery. All other messages go through Akka.Remote, which also opens the connections.</summary>
+/// <summary>
+/// Sends actor messages to one other node; thread-safe. Heartbeats are written directly to Akka.Remote's connection, because passing through Akka.Remote's five
+/// actors and three envelopes would cost several times as much as the rest of the delivery. All other messages go through Akka.Remote, which also opens the
+/// connections.
+/// </summary>
 /// <remarks>
 /// Messages keep their order. Once one message has gone through Akka.Remote, later messages take that path too, until the other node answers a probe that
 /// proves that all of them were delivered.
@@ -25,7 +29,9 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
 
     private bool IsSettled => Volatile.Read(ref _settled) == Volatile.Read(ref _sentByRemoting);
 
-    /// <summary>Returns a handle for sending messages to the actor <c>/user/NAME</c> in whichever process is currently running at the remote node's address.</summary>
+    /// <summary>
+    /// Returns a handle for sending messages to the actor <c>/user/NAME</c> in whichever process is currently running at the remote node's address.
+    /// </summary>
     public ICanTell At(string actorName) => new RemoteActorTarget(this, actorName, actor: null);
 
     /// <summary>Returns a handle for sending messages to the given actor, which must be a direct child of <c>/user</c> on the remote node.</summary>
@@ -41,7 +47,10 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
         return new HeartbeatFrames(system, node);
     }
 
-    /// <summary>Records the connection on which Akka.Remote last sent a message, so that heartbeats use the same one. There can be two connections if both nodes connected to each other at the same time.</summary>
+    /// <summary>
+    /// Records the connection on which Akka.Remote last sent a message, so that heartbeats use the same one. There can be two connections if both nodes
+    /// connected to each other at the same time.
+    /// </summary>
     public void OnUsed(NodeAssociation connection) => Volatile.Write(ref _connection, connection);
 
     /// <summary>Forgets a connection to the other node that has closed.</summary>
@@ -81,7 +90,8 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
         }
         catch (AskTimeoutException)
         {
-            // The delivery probe got no answer, so close the connection. When two nodes connect to each other simultaneously and one attempt times out, Akka.Remote may drop everything received on the remaining connection until it is closed.
+            // The delivery probe got no answer, so close the connection. When two nodes connect to each other simultaneously and one attempt times out,
+            // Akka.Remote may drop everything received on the remaining connection until it is closed.
             connection.Abort();
         }
         finally

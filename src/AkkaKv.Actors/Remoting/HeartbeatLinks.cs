@@ -13,7 +13,10 @@ internal sealed class HeartbeatLinks(ExtendedActorSystem system) : IExtension
     /// <summary>The heartbeat links of an actor system.</summary>
     public static HeartbeatLinks Of(ActorSystem system) => system.WithExtension<HeartbeatLinks, HeartbeatLinksExtensionId>();
 
-    /// <summary>Whether a message travels over the heartbeat connection between nodes. That is true of the small periodic messages and of the failover messages sent between them.</summary>
+    /// <summary>
+    /// Whether a message travels over the heartbeat connection between nodes. That is true of the small periodic messages and of the failover messages sent
+    /// between them.
+    /// </summary>
     public static bool Carries(object message) =>
         message is PeerMessage or LeaseMessage or DataNodeStatus or NodeAnnouncement or MasterChanged or HandoverNotice or KeyspaceBusyNotice or ShardLoadReport
             or MembershipRequest;

@@ -10,7 +10,11 @@ namespace AkkaKv.Actors.Remoting;
 /// Validates a message before the Hyperion serializer reads it. Hyperion's own type filter is not enough: Hyperion allocates as much memory as any length field
 /// claims (even for a type name), allows unlimited nesting, and caches every type name that it has refused.
 /// </summary>
-/// <remarks>A message is accepted only if it is a single value of an allowed type, every field and element has exactly its declared type, and no length field exceeds the remaining bytes. The allowed types are the listed classes and arrays of them; fields may also be strings, ints, longs or bools. Only strings may be null. Type names are compared as bytes, and never resolved to types.</remarks>
+/// <remarks>
+/// A message is accepted only if it is a single value of an allowed type, every field and element has exactly its declared type, and no length field exceeds
+/// the remaining bytes. The allowed types are the listed classes and arrays of them; fields may also be strings, ints, longs or bools. Only strings may be
+/// null. Type names are compared as bytes, and never resolved to types.
+/// </remarks>
 internal sealed class HyperionGuard : ITypeFilter
 {
     /// <summary>

@@ -10,7 +10,10 @@ namespace AkkaKv.Actors.Remoting;
 /// JSON serializer, which would read type names from the wire. Hyperion is created at the first message, because that costs a third of an actor system's start
 /// time.
 /// </summary>
-/// <remarks>This serializer declares a string manifest, although it ignores manifests. Without that declaration, Akka would load the type that a received manifest names.</remarks>
+/// <remarks>
+/// This serializer declares a string manifest, although it ignores manifests. Without that declaration, Akka would load the type that a received manifest
+/// names.
+/// </remarks>
 public sealed class HyperionOnDemand : SerializerWithStringManifest
 {
     /// <summary>Hyperion's serializer id.</summary>
@@ -26,14 +29,20 @@ public sealed class HyperionOnDemand : SerializerWithStringManifest
     {
     }
 
-    /// <summary>Called by the actor system with the settings section of the serializer's name. If this class is registered as the <c>json</c> serializer, that section lists no allowed types, so Hyperion's own section takes precedence.</summary>
+    /// <summary>
+    /// Called by the actor system with the settings section of the serializer's name. If this class is registered as the <c>json</c> serializer, that section
+    /// lists no allowed types, so Hyperion's own section takes precedence.
+    /// </summary>
     public HyperionOnDemand(ExtendedActorSystem system, Config settings)
         : base(system) => _settings = () => system.Settings.Config.GetConfig(SettingsPath)?.WithFallback(settings) ?? settings;
 
     /// <inheritdoc/>
     public override int Identifier => HyperionId;
 
-    /// <remarks>The message validator is created on first use, but not through <see cref="Lazy{T}"/>, which would load Hyperion's assemblies at startup. Two threads may each create one, which is harmless.</remarks>
+    /// <remarks>
+    /// The message validator is created on first use, but not through <see cref="Lazy{T}"/>, which would load Hyperion's assemblies at startup. Two threads may
+    /// each create one, which is harmless.
+    /// </remarks>
     private HyperionGuard Guard => field ??= CreateGuard(_settings());
 
     private HyperionSerializer Hyperion => field ??= new HyperionSerializer(system, HyperionSerializerSettings.Create(_settings()).WithTypeFilter(Guard));
@@ -54,7 +63,10 @@ public sealed class HyperionOnDemand : SerializerWithStringManifest
         return Hyperion.FromBinary(bytes, typeof(object));
     }
 
-    /// <summary>Creates the guard that validates incoming Hyperion messages, and rejects unsafe settings. An empty allowed-types list would allow every type, and preserve-object-references or version-tolerance would change the wire format to one that the guard cannot check.</summary>
+    /// <summary>
+    /// Creates the guard that validates incoming Hyperion messages, and rejects unsafe settings. An empty allowed-types list would allow every type, and
+    /// preserve-object-references or version-tolerance would change the wire format to one that the guard cannot check.
+    /// </summary>
     private static HyperionGuard CreateGuard(Config settings) =>
         settings.GetStringList("allowed-types", []) is { Count: > 0 } names && settings.GetBoolean("disallow-unsafe-type")
         && !settings.GetBoolean("preserve-object-references", true) && !settings.GetBoolean("version-tolerance", true)

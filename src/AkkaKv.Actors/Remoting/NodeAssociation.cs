@@ -85,7 +85,8 @@ internal sealed class NodeAssociation : AssociationHandle
             return WriteForRemoting(payload.Span);
         }
 
-        // Drop an oversized frame. One can get here because Akka checks a message's size before it adds the outermost envelope. Returning false would make Akka retry forever and block the connection.
+        // Drop an oversized frame. One can get here because Akka checks a message's size before it adds the outermost envelope. Returning false would make Akka
+        // retry forever and block the connection.
         _dropped(payload.Length);
         return true;
     }
@@ -167,7 +168,10 @@ internal sealed class NodeAssociation : AssociationHandle
         _stream.Dispose();
     }
 
-    /// <summary>Whether an Akka.Remote frame carries a message, and not just an acknowledgement. When two nodes have connected to each other simultaneously, each sends one such bare acknowledgement on the connection that it otherwise only reads.</summary>
+    /// <summary>
+    /// Whether an Akka.Remote frame carries a message, and not just an acknowledgement. When two nodes have connected to each other simultaneously, each sends
+    /// one such bare acknowledgement on the connection that it otherwise only reads.
+    /// </summary>
     private static bool HasMessage(ReadOnlySpan<byte> frame) =>
         frame is [PayloadTag, ..] && !(frame is [_, _, AcknowledgementTag, var length, .. var rest] && rest.Length == length);
 
@@ -180,7 +184,8 @@ internal sealed class NodeAssociation : AssociationHandle
             return Volatile.Read(ref _isClosing);
         }
 
-        // Tell the other node, once, that this node accepts heartbeat frames. This must come after Akka.Remote's handshake message, which has to be the first frame.
+        // Tell the other node, once, that this node accepts heartbeat frames. This must come after Akka.Remote's handshake message, which has to be the first
+        // frame.
         if (_link is not null && !Interlocked.Exchange(ref _hasOffered, true))
         {
             Append(HeartbeatFrames.Offer);
@@ -228,7 +233,10 @@ internal sealed class NodeAssociation : AssociationHandle
         }
     }
 
-    /// <summary>Sends the other node an acknowledgement of received data, if one is due. Part of a frame is acknowledged too, because a large frame may take a long time to arrive.</summary>
+    /// <summary>
+    /// Sends the other node an acknowledgement of received data, if one is due. Part of a frame is acknowledged too, because a large frame may take a long time
+    /// to arrive.
+    /// </summary>
     private void Acknowledge(ReadOnlySpan<byte> unread)
     {
         var isReceipt = unread.Length == LengthPrefixedFrames.HeaderLength + LinkLiveness.Receipt.Length && unread.EndsWith(LinkLiveness.Receipt);
@@ -318,7 +326,8 @@ internal sealed class NodeAssociation : AssociationHandle
         _link?.OnClosed(this);
         _ended.TrySetResult();
 
-        // After losing the connection, wait briefly before telling Akka.Remote. Stopping its actors costs milliseconds of CPU in every process at once, and if a master has died, the failover needs that CPU first.
+        // After losing the connection, wait briefly before telling Akka.Remote. Stopping its actors costs milliseconds of CPU in every process at once, and if
+        // a master has died, the failover needs that CPU first.
         await Task.Delay(isLost ? LossNoticeDelayMs : 0).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         listener.Notify(new Disassociated(DisassociateInfo.Unknown));
     }

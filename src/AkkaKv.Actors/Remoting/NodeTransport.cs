@@ -148,7 +148,10 @@ public sealed class NodeTransport : Transport
         _ => e.GetBaseException().Message,
     };
 
-    /// <summary>Connects to a peer with the current cluster secret and, if that is refused, with the previous one. This takes a second connection, because a handshake (also in earlier releases) checks only one secret. Akka sees a single attempt, so it does not temporarily block (gate) the address.</summary>
+    /// <summary>
+    /// Connects to a peer with the current cluster secret and, if that is refused, with the previous one. This takes a second connection, because a handshake
+    /// (also in earlier releases) checks only one secret. Akka sees a single attempt, so it does not temporarily block (gate) the address.
+    /// </summary>
     private async Task<Stream> CallWithEitherSecretAsync(Address remote, CancellationToken cancellation)
     {
         var secrets = _secret.Value.Accepted;
@@ -203,7 +206,11 @@ public sealed class NodeTransport : Transport
         return association;
     }
 
-    /// <summary>Closes the other outbound connections to the same peer, because Akka.Remote uses only one at a time. When Akka abandons a connection attempt (for example when the peer's former process is removed from the cluster), it neither reads nor closes that connection, although the peer keeps sending all its messages on it.</summary>
+    /// <summary>
+    /// Closes the other outbound connections to the same peer, because Akka.Remote uses only one at a time. When Akka abandons a connection attempt (for
+    /// example when the peer's former process is removed from the cluster), it neither reads nor closes that connection, although the peer keeps sending all
+    /// its messages on it.
+    /// </summary>
     private void CloseOtherCalls(NodeAssociation call)
     {
         foreach (var other in ConnectionsTo(call.RemoteAddress).Where(other => other.IsOutbound && other != call))

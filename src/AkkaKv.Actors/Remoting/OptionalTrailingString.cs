@@ -1,6 +1,8 @@
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>An optional string at the end of a message between nodes. Earlier releases ignore the extra bytes, so adding one needs no new Akka serializer manifest.</summary>
+/// <summary>
+/// An optional string at the end of a message between nodes. Earlier releases ignore the extra bytes, so adding one needs no new Akka serializer manifest.
+/// </summary>
 internal static class OptionalTrailingString
 {
     /// <summary>Writes an optional string at the end of a message, or nothing if the string is empty.</summary>

@@ -21,7 +21,10 @@ namespace AkkaKv.Actors.ReplicaLinks;
 /// </summary>
 internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
 {
-    /// <summary>The delay before the full resynchronisation code is warmed up, so that the node's more urgent start-up work goes first. If a replica attaches sooner, that code is JIT-compiled on first use.</summary>
+    /// <summary>
+    /// The delay before the full resynchronisation code is warmed up, so that the node's more urgent start-up work goes first. If a replica attaches sooner,
+    /// that code is JIT-compiled on first use.
+    /// </summary>
     private static readonly TimeSpan Delay = TimeSpan.FromSeconds(1);
 
     private readonly Machine _machine = Context.GetMachine();

@@ -122,7 +122,10 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         }
     }
 
-    /// <summary>Reads part of an archived log segment into a pooled array. It does no harm if a continuous backup has replaced the segment meanwhile, because the new segment starts with the same bytes.</summary>
+    /// <summary>
+    /// Reads part of an archived log segment into a pooled array. It does no harm if a continuous backup has replaced the segment meanwhile, because the new
+    /// segment starts with the same bytes.
+    /// </summary>
     public Task<ArraySegment<byte>> ReadSegmentAsync(string chainId, long fromOffset, long toOffset, CancellationToken stop) =>
         ReadChainAsync(chainId, stop, async chain =>
     {
@@ -135,7 +138,10 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         return (await files.ReadAsync(folder, segment.File, stop)).Slice((int)(fromOffset - segment.Offset), (int)(toOffset - fromOffset));
     });
 
-    /// <summary>Whether a damaged backup may contain a restore point closer to the requested time. When a one-off backup has lost its manifest, only its start time is known. When a continuous backup has lost its manifest, the fallback copy still lists every restore point up to the time when that copy was written.</summary>
+    /// <summary>
+    /// Whether a damaged backup may contain a restore point closer to the requested time. When a one-off backup has lost its manifest, only its start time is
+    /// known. When a continuous backup has lost its manifest, the fallback copy still lists every restore point up to the time when that copy was written.
+    /// </summary>
     private static bool MayHideBetterPoint(BackupFolder backup, long timeMs, RestorePoint? before) =>
         backup.Damage is not null && (ArchiveNames.StartOf(backup.Name) is { } startMs
             ? before is null || (startMs <= timeMs && before.TimeMs <= startMs)

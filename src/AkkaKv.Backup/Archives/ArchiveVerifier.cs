@@ -80,7 +80,8 @@ internal sealed class ArchiveVerifier
 
     private async Task CheckSpareAsync(BackupFolder backup)
     {
-        // Report a missing fallback copy of the manifest only if the manifest has not changed meanwhile, because a running continuous backup keeps replacing that copy.
+        // Report a missing fallback copy of the manifest only if the manifest has not changed meanwhile, because a running continuous backup keeps replacing
+        // that copy.
         var manifest = backup.Manifest;
         if (await backup.ReadSpareAsync(_stop) is null && backup.IsContinuous && manifest.NewestPoint() is not null
             && !await backup.HasChangedAsync(manifest, _stop)
@@ -113,7 +114,8 @@ internal sealed class ArchiveVerifier
                 return chains;
             }
 
-            // The manifest changed during verification, so discard the problems found and try again. A running continuous backup may have deleted the files that hold the manifest's older entries.
+            // The manifest changed during verification, so discard the problems found and try again. A running continuous backup may have deleted the files
+            // that hold the manifest's older entries.
             _problems.RemoveRange(known, _problems.Count - known);
         }
     }
@@ -211,7 +213,8 @@ internal sealed class ArchiveVerifier
             Count(segment.File);
         }
 
-        // Reports a structural error only if it is the backup chain's first problem. After that the position in the replication stream is unknown, so only checksum errors are meaningful.
+        // Reports a structural error only if it is the backup chain's first problem. After that the position in the replication stream is unknown, so only
+        // checksum errors are meaningful.
         void Require(bool condition, string name, string problem)
         {
             if (!condition && _problems.Count == known)

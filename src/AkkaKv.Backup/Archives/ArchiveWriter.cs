@@ -170,7 +170,10 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         await _committer.WaitForCleaningAsync(_options.IsContinuous ? CleaningPatienceMs : SingleBackupCleanup.AbandonedAfterMs, stop);
     }
 
-    /// <summary>Stops writing to the archive, then briefly tries to delete discarded snapshots and, for a one-off backup that reached no restore point, the backup itself. Does not flush buffered data, and never throws.</summary>
+    /// <summary>
+    /// Stops writing to the archive, then briefly tries to delete discarded snapshots and, for a one-off backup that reached no restore point, the backup
+    /// itself. Does not flush buffered data, and never throws.
+    /// </summary>
     public async Task CloseAsync()
     {
         Dispose();

@@ -6,7 +6,10 @@ namespace AkkaKv.Backup.Archives;
 /// <param name="BaseOffset">The replication offset of the base snapshot, at which the log begins.</param>
 /// <param name="BaseBytes">The size of the base snapshot in bytes.</param>
 /// <param name="End">The replication stream position at which the chain's log ends.</param>
-/// <param name="Replaces">The id of an older backup chain with the same replication history whose log reaches <paramref name="BaseOffset"/>, so that both chains have the same data at equal offsets. Null if no such chain is known.</param>
+/// <param name="Replaces">
+/// The id of an older backup chain with the same replication history whose log reaches <paramref name="BaseOffset"/>, so that both chains have the same data at
+/// equal offsets. Null if no such chain is known.
+/// </param>
 /// <param name="Events">The FLUSHALL, FLUSHDB and SWAPDB commands in the chain's log, sorted by offset.</param>
 internal sealed record BackupChain(
     string Id, string Shard, long BaseOffset, long BaseBytes, StreamPosition End, string? Replaces, IReadOnlyList<DatabaseEvent> Events)

@@ -58,7 +58,9 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
     public async Task<Manifest?> ReadSpareAsync(CancellationToken stop) =>
         FindNewest(ArchiveNames.SparePrefix) is { } sequence ? await TryReadAsync(ArchiveNames.SparePrefix, sequence, stop) : null;
 
-    /// <summary>Runs a read against the backup's manifest, and retries it if it fails because a concurrent writer has replaced or deleted archive files.</summary>
+    /// <summary>
+    /// Runs a read against the backup's manifest, and retries it if it fails because a concurrent writer has replaced or deleted archive files.
+    /// </summary>
     public async Task<T> ReadAsync<T>(Func<Manifest, Task<T>> read, CancellationToken stop)
     {
         string? lastProblem = null;

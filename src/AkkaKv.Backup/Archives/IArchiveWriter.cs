@@ -17,7 +17,10 @@ internal interface IArchiveWriter
     /// <summary>Appends a copy of complete, committed commands and transactions to a backup chain's log, which then ends at <paramref name="end"/>.</summary>
     void AppendLog(string chainId, ReadOnlySpan<byte> commands, StreamPosition end, IReadOnlyList<DatabaseEvent> events);
 
-    /// <summary>Records that a new backup chain (a snapshot and its log) replaces an older one, by setting <see cref="BackupChain.Replaces"/>. Call it before adding the first restore point that refers to the new chain.</summary>
+    /// <summary>
+    /// Records that a new backup chain (a snapshot and its log) replaces an older one, by setting <see cref="BackupChain.Replaces"/>. Call it before adding the
+    /// first restore point that refers to the new chain.
+    /// </summary>
     void MarkReplacement(string chainId, string formerChainId);
 
     /// <summary>

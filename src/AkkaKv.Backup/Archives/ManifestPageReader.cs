@@ -21,7 +21,9 @@ internal sealed class ManifestPageReader(ArchiveFiles files, Action<BackupExcept
     public IAsyncEnumerable<T> WalkAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, CancellationToken stop) =>
         WalkAsync(folder, kind, list, long.MinValue, long.MaxValue, stop);
 
-    /// <summary>Enumerates, in order, the items of a backup manifest's list whose keys overlap the range from <paramref name="min"/> to <paramref name="max"/>.</summary>
+    /// <summary>
+    /// Enumerates, in order, the items of a backup manifest's list whose keys overlap the range from <paramref name="min"/> to <paramref name="max"/>.
+    /// </summary>
     public async IAsyncEnumerable<T> WalkAsync<T>(
         string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, long min, long max, [EnumeratorCancellation] CancellationToken stop)
     {
@@ -73,7 +75,10 @@ internal sealed class ManifestPageReader(ArchiveFiles files, Action<BackupExcept
     public async Task<List<StoredChain>> ReadChainsAsync(string backup, Manifest manifest, CancellationToken stop) =>
         [.. await ReadAllAsync(ArchiveNames.Index(backup), ManifestListTypes.Chains, manifest.EndedChains, stop), .. manifest.Chains];
 
-    /// <summary>Collects the names of all files (pages) that store a list of a backup manifest. The pages form a tree, and only the inner pages are read, because they name the leaves.</summary>
+    /// <summary>
+    /// Collects the names of all files (pages) that store a list of a backup manifest. The pages form a tree, and only the inner pages are read, because they
+    /// name the leaves.
+    /// </summary>
     public async Task CollectNamesAsync<T>(
         string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, HashSet<string> names, CancellationToken stop)
     {

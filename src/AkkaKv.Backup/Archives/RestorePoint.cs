@@ -1,9 +1,18 @@
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>A point in time to which an archive can restore the whole cluster. Each shard is restored from a snapshot and the replication stream after it (together called a chain), up to a recorded offset and only for the slots that it owned at that time. Slot moves need no special handling, because the new owner's stream contains the imported keys.</summary>
+/// <summary>
+/// A point in time to which an archive can restore the whole cluster. Each shard is restored from a snapshot and the replication stream after it (together
+/// called a chain), up to a recorded offset and only for the slots that it owned at that time. Slot moves need no special handling, because the new owner's
+/// stream contains the imported keys.
+/// </summary>
 /// <param name="TimeMs">The restore point's Unix time on the recorder's clock. Every write acknowledged before that time is included.</param>
-/// <param name="Shards">The position in each shard's backup log that belongs to this restore point. No hash slot belongs to more than one of these shards.</param>
-/// <param name="IsOrdered">Whether all masters were paused at the same moment. If so, and the restore point includes a write, it also includes every write that was acknowledged before that write was sent.</param>
+/// <param name="Shards">
+/// The position in each shard's backup log that belongs to this restore point. No hash slot belongs to more than one of these shards.
+/// </param>
+/// <param name="IsOrdered">
+/// Whether all masters were paused at the same moment. If so, and the restore point includes a write, it also includes every write that was acknowledged before
+/// that write was sent.
+/// </param>
 /// <param name="Users">The lines of ACL LIST in Latin-1, which have passwords only as hashes.</param>
 internal sealed record RestorePoint(long TimeMs, IReadOnlyList<ShardPosition> Shards, bool IsOrdered, IReadOnlyList<string> Users);
 

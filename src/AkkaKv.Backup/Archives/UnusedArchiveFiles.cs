@@ -10,7 +10,10 @@ internal sealed class UnusedArchiveFiles
 
     public List<string> Folders { get; } = [];
 
-    /// <summary>Finds the unused files and folders that backup runs numbered up to <paramref name="lastRun"/> have left behind. Files whose names do not follow the archive format are ignored.</summary>
+    /// <summary>
+    /// Finds the unused files and folders that backup runs numbered up to <paramref name="lastRun"/> have left behind. Files whose names do not follow the
+    /// archive format are ignored.
+    /// </summary>
     public static async Task<UnusedArchiveFiles> FindAsync(ArchiveFiles files, string backup, Manifest manifest, int lastRun, CancellationToken stop)
     {
         var (found, pages, index) = (new UnusedArchiveFiles(), new ManifestPageReader(files), ArchiveNames.Index(backup));
@@ -23,7 +26,8 @@ internal sealed class UnusedArchiveFiles
         used = [.. (await pages.ReadChainsAsync(backup, manifest, stop)).Select(chain => Path.GetFileName(ArchiveNames.FolderOf(chain.Id)))];
         found.Folders.AddRange(Unused(ArchiveNames.Chains(backup), (await files.ListAsync(ArchiveNames.Chains(backup), stop)).Folders));
 
-        // Look for unused files only in the newest backup chains. An interrupted backup run cannot have been writing to an older chain, and listing all chains could take hours.
+        // Look for unused files only in the newest backup chains. An interrupted backup run cannot have been writing to an older chain, and listing all chains
+        // could take hours.
         foreach (var chain in manifest.Chains.Concat(manifest.EndedChains.Items))
         {
             var folder = ArchiveNames.FolderOf(chain.Id);

@@ -47,7 +47,9 @@ internal sealed class CopyClusterReader(JobEventLoop loop, ServerConnectionOptio
         return (await AskMasterAsync(connection, stop))["master_replid"];
     }));
 
-    /// <summary>Computes per-slot hashes of the data in a fresh snapshot from every master. Throws a transient failure if the masters or their slots change meanwhile.</summary>
+    /// <summary>
+    /// Computes per-slot hashes of the data in a fresh snapshot from every master. Throws a transient failure if the masters or their slots change meanwhile.
+    /// </summary>
     public async Task<SlotDigests> DigestAsync(long expiredAtMs, CancellationToken stop)
     {
         var digests = new SlotDigests();

@@ -9,7 +9,10 @@ namespace AkkaKv.Backup.Copying;
 /// </summary>
 internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, ServerConnectionOptions to, CopyOptions options, JobProgress progress)
 {
-    /// <summary>How long a live copy that is told to stop may take to finish its current work before it is aborted. Docker kills a process ten seconds after the stop signal.</summary>
+    /// <summary>
+    /// How long a live copy that is told to stop may take to finish its current work before it is aborted. Docker kills a process ten seconds after the stop
+    /// signal.
+    /// </summary>
     private const long StopGraceMs = 7_000;
 
     /// <summary>The recorder reads the ACL users every two seconds, and a cutover must include the users as of its request.</summary>
@@ -58,7 +61,9 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
         await target.FinishAsync(stop);
     }
 
-    /// <summary>Requests the live copy's cutover to the target cluster, which begins once the target has caught up with the source. May be called from any thread.</summary>
+    /// <summary>
+    /// Requests the live copy's cutover to the target cluster, which begins once the target has caught up with the source. May be called from any thread.
+    /// </summary>
     public void RequestCutover() => loop.Post(() =>
     {
         _cutoverAtMs = Math.Min(_cutoverAtMs, loop.NowMs + (progress.Phase == "starting" ? 0 : CutoverDelayMs));
@@ -95,7 +100,10 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
         }));
     }
 
-    /// <summary>Keeps the source cluster's sentinels from marking its masters as down while the cutover has them paused. Runs until the pause ends or the job is stopped; call it after showing the copy's report.</summary>
+    /// <summary>
+    /// Keeps the source cluster's sentinels from marking its masters as down while the cutover has them paused. Runs until the pause ends or the job is
+    /// stopped; call it after showing the copy's report.
+    /// </summary>
     public async Task GuardPauseAsync(CancellationToken stop)
     {
         using var pause = _pause;
@@ -149,7 +157,8 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
             }
             catch (BackupException e) when (e.IsTransient || (e.Failure == BackupFailureKind.Damaged && (mayRetryDamage || standby.Steps > steps)))
             {
-                // After damage to the copy's local staging archive, start over only once. If the archive is damaged again before a restore point has been applied, the cause is taken to be permanent.
+                // After damage to the copy's local staging archive, start over only once. If the archive is damaged again before a restore point has been
+                // applied, the cause is taken to be permanent.
                 mayRetryDamage = e.IsTransient;
                 loop.Log.Warning("Copying everything again. {0}", e.Message);
             }

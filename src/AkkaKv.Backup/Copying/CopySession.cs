@@ -18,11 +18,17 @@ internal sealed class CopySession(
     private long _retryDelayMs = 1_000;
     private long _retryAtMs = long.MinValue;
 
-    /// <summary>The hash slots whose data differed between source and target, and the restore point at which they were compared. The slots are rebuilt on the target once the archive has new snapshots in place of all those that the restore point used.</summary>
+    /// <summary>
+    /// The hash slots whose data differed between source and target, and the restore point at which they were compared. The slots are rebuilt on the target
+    /// once the archive has new snapshots in place of all those that the restore point used.
+    /// </summary>
     private (SlotSet Slots, RestorePoint Compared)? _repair;
     private bool _hasRepaired;
 
-    /// <summary>Runs the copy until the cutover succeeds. Returns the report and the pause of the source's writes, which stays in effect after the cutover. <paramref name="stop"/> cancels between operations; <paramref name="abort"/> also interrupts a running operation.</summary>
+    /// <summary>
+    /// Runs the copy until the cutover succeeds. Returns the report and the pause of the source's writes, which stays in effect after the cutover.
+    /// <paramref name="stop"/> cancels between operations; <paramref name="abort"/> also interrupts a running operation.
+    /// </summary>
     public async Task<(CopyReport Report, SourcePause Pause)> RunAsync(Func<bool> isCutoverDue, CancellationToken stop, CancellationToken abort)
     {
         progress.Begin(standby.Applied is null ? "reading" : "resuming");
@@ -126,7 +132,8 @@ internal sealed class CopySession(
             return null;
         }
 
-        // This is the last chance to stop the copy. Stop requests are ignored for the rest of the cutover, because stopping once the target server is opened to clients would leave both servers accepting writes.
+        // This is the last chance to stop the copy. Stop requests are ignored for the rest of the cutover, because stopping once the target server is opened to
+        // clients would leave both servers accepting writes.
         stop.ThrowIfCancellationRequested();
         pause.IgnoresStop = true;
         await standby.FinishAsync(abort);

@@ -5,12 +5,18 @@ using AkkaKv.Backup.Stores;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>The local backup archive through which a live copy passes data from the source cluster to the target, together with the recorder that writes it. The archive is not fsynced: if it is damaged, the source is read again.</summary>
+/// <summary>
+/// The local backup archive through which a live copy passes data from the source cluster to the target, together with the recorder that writes it. The archive
+/// is not fsynced: if it is damaged, the source is read again.
+/// </summary>
 internal sealed class CopyStagingArchive : IAsyncDisposable
 {
     private const long RebaseMinBytes = 1L << 30;
 
-    /// <summary>How much history the archive keeps before the restore point last applied to the copy's target. Identical restore points are stored only once per second, so the stored one may be older than the applied one.</summary>
+    /// <summary>
+    /// How much history the archive keeps before the restore point last applied to the copy's target. Identical restore points are stored only once per second,
+    /// so the stored one may be older than the applied one.
+    /// </summary>
     private const long KeptBeforeMs = 2_000;
 
     private readonly JobEventLoop _loop;
@@ -41,7 +47,9 @@ internal sealed class CopyStagingArchive : IAsyncDisposable
         return new CopyStagingArchive(loop, writer);
     }
 
-    /// <summary>Finds a restore point by its name. If the archive has kept only an earlier restore point with the same offsets, that one is used instead.</summary>
+    /// <summary>
+    /// Finds a restore point by its name. If the archive has kept only an earlier restore point with the same offsets, that one is used instead.
+    /// </summary>
     public async Task<RestorePoint> FindAsync(string name, CancellationToken stop) =>
         long.TryParse(name.Split('-')[0], out var timeMs) && (await Reader.FindPointsAsync(timeMs, stop)).Before is { } point
             && NameOf(point with { TimeMs = timeMs }) == name

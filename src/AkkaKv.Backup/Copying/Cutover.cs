@@ -5,7 +5,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>The part of a copy's cutover that runs while writes to the source cluster are paused. After a transient failure the cutover may be tried again.</summary>
+/// <summary>
+/// The part of a copy's cutover that runs while writes to the source cluster are paused. After a transient failure the cutover may be tried again.
+/// </summary>
 internal sealed class Cutover(JobEventLoop loop, CopyStagingArchive work, StandbyTarget standby, SourcePause pause, JobProgress progress)
 {
     private const long PointWaitMaxMs = 5_000;
@@ -13,7 +15,10 @@ internal sealed class Cutover(JobEventLoop loop, CopyStagingArchive work, Standb
     /// <summary>An upper bound for the bytes that heartbeats add to the log while the source is paused.</summary>
     private const int IdleLogBytesMax = 1 << 20;
 
-    /// <summary>Applies the paused source's last writes to the target, and returns digests of both clusters' data. Throws if either cluster's data changed while the digests were computed.</summary>
+    /// <summary>
+    /// Applies the paused source's last writes to the target, and returns digests of both clusters' data. Throws if either cluster's data changed while the
+    /// digests were computed.
+    /// </summary>
     public async Task<(SlotDigests Source, SlotDigests Target)> CompareAsync(CopyClusterReader source, CopyClusterReader target, CancellationToken abort)
     {
         var last = await TakePointAsync();
@@ -59,13 +64,19 @@ internal sealed class Cutover(JobEventLoop loop, CopyStagingArchive work, Standb
         bool IsLevel(ShardPosition shard) => masters.Exists(master => master.Slots.Equals(shard.Slots) && master.Offset <= shard.Offset);
     }
 
-    /// <summary>Finds the replication log that leads a shard from one restore point to a later one. Throws if there is none, because rebuilding the shard from a snapshot would take too long while the source is paused.</summary>
+    /// <summary>
+    /// Finds the replication log that leads a shard from one restore point to a later one. Throws if there is none, because rebuilding the shard from a
+    /// snapshot would take too long while the source is paused.
+    /// </summary>
     private async Task<LogReplayPlan> FindPathAsync(RestorePoint from, ShardPosition to) =>
         await LogReplayPlan.FindAsync(work.Reader, from, to, pause.Lost) is { } path && path.Start.Slots.Equals(to.Slots)
             ? path
             : throw Disturbed("The source's masters or slots have changed");
 
-    /// <summary>Throws if the source's replication log contains a write made during the pause. Comparing offsets is not enough, because a paused master goes on sending heartbeats.</summary>
+    /// <summary>
+    /// Throws if the source's replication log contains a write made during the pause. Comparing offsets is not enough, because a paused master goes on sending
+    /// heartbeats.
+    /// </summary>
     private async Task RequireIdleAsync(LogReplayPlan path)
     {
         const string Written = "The source has taken writes during the pause";
@@ -92,7 +103,8 @@ internal sealed class Cutover(JobEventLoop loop, CopyStagingArchive work, Standb
             }
         }
 
-        // These commands change no keys. ACL, CONFIG and SCRIPT appear because a master resends its users, settings and scripts after each snapshot, including the one taken to compare source and target.
+        // These commands change no keys. ACL, CONFIG and SCRIPT appear because a master resends its users, settings and scripts after each snapshot, including
+        // the one taken to compare source and target.
         static bool IsHarmless(string name) =>
             name.ToUpperInvariant() is "PING" or "REPLCONF" or "SELECT" or "PUBLISH" or "SPUBLISH" or "ACL" or "CONFIG" or "SCRIPT" or "MULTI" or "EXEC";
     }

@@ -5,12 +5,19 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>Stops a copy job from emptying the target cluster when the source has lost its data, since the target may hold the last copy. Redis has no cluster id and starts a new replication history at every restart, so data loss is detected by a sharp drop in the key count. The count need not drop to zero, because clients resume writing at once.</summary>
+/// <summary>
+/// Stops a copy job from emptying the target cluster when the source has lost its data, since the target may hold the last copy. Redis has no cluster id and
+/// starts a new replication history at every restart, so data loss is detected by a sharp drop in the key count. The count need not drop to zero, because
+/// clients resume writing at once.
+/// </summary>
 internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive, StandbyTarget standby, CopyClusterReader source, CopyClusterReader target)
 {
     private const int ShrinkFactorMax = 10;
 
-    /// <summary>Throws if a source shard seems to have lost its data: it has a new replication history, and fewer than a tenth as many keys as the copy's target cluster has in the same slots.</summary>
+    /// <summary>
+    /// Throws if a source shard seems to have lost its data: it has a new replication history, and fewer than a tenth as many keys as the copy's target cluster
+    /// has in the same slots.
+    /// </summary>
     public async Task CheckAsync(RestorePoint point, CancellationToken stop)
     {
         var strangers = standby.MayReplace ? [] : await FindNewHistoriesAsync(point, stop);

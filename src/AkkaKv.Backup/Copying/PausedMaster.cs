@@ -60,7 +60,10 @@ internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, Server
         }
     }
 
-    /// <summary>Disconnects the sentinels that are blocked by the write pause. The pause blocks a sentinel's PUBLISH and the PINGs queued behind it, so the sentinel would consider the master down and fail over. After reconnecting, it sends PING first and gets a reply.</summary>
+    /// <summary>
+    /// Disconnects the sentinels that are blocked by the write pause. The pause blocks a sentinel's PUBLISH and the PINGs queued behind it, so the sentinel
+    /// would consider the master down and fail over. After reconnecting, it sends PING first and gets a reply.
+    /// </summary>
     public async Task UnblockSentinelsAsync()
     {
         if (!_mayKill)

@@ -32,6 +32,8 @@ internal sealed class SlotDigests
         new(Enumerable.Range(0, KeySlot.Count).Where(slot => _sums[slot] != other._sums[slot] || _keys[slot] != other._keys[slot])
             .Select(slot => new SlotRange(slot, slot)));
 
-    /// <summary>Whether each master of this cluster has exactly the function libraries and search indexes that the source cluster's masters have between them.</summary>
+    /// <summary>
+    /// Whether each master of this cluster has exactly the function libraries and search indexes that the source cluster's masters have between them.
+    /// </summary>
     public bool HasDefinitionsOf(SlotDigests source) => _definitions.All(digests => digests.SetEquals(source.AllDefinitions));
 }

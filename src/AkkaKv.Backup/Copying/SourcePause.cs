@@ -1,6 +1,9 @@
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>Pauses writes on all masters of a copy's source cluster, for one attempt at a cutover. The pause ends by itself if the attempt stalls, so that a broken target cluster cannot take the source down.</summary>
+/// <summary>
+/// Pauses writes on all masters of a copy's source cluster, for one attempt at a cutover. The pause ends by itself if the attempt stalls, so that a broken
+/// target cluster cannot take the source down.
+/// </summary>
 /// <param name="loop">The job's event loop.</param>
 /// <param name="source">The source cluster of the copy.</param>
 /// <param name="readActivity">Returns a counter that changes while the cutover attempt makes progress.</param>
@@ -65,7 +68,9 @@ internal sealed class SourcePause(JobEventLoop loop, CopyClusterReader source, F
         await UnpauseAsync();
     }
 
-    /// <summary>Keeps the source cluster's sentinels from failing over its paused masters, until the write pause ends at the time set by <see cref="EndAfterAsync"/>.</summary>
+    /// <summary>
+    /// Keeps the source cluster's sentinels from failing over its paused masters, until the write pause ends at the time set by <see cref="EndAfterAsync"/>.
+    /// </summary>
     public async Task GuardAsync(CancellationToken stop)
     {
         if (loop.NowMs >= _endMs || !_masters.Exists(master => master.HasSentinels))
@@ -145,7 +150,9 @@ internal sealed class SourcePause(JobEventLoop loop, CopyClusterReader source, F
         }
     }
 
-    /// <summary>Runs an operation on all of the source's masters, after the previous operation has ended. Once an operation has failed, all later operations fail too.</summary>
+    /// <summary>
+    /// Runs an operation on all of the source's masters, after the previous operation has ended. Once an operation has failed, all later operations fail too.
+    /// </summary>
     private Task EachAsync(Func<PausedMaster, Task> call)
     {
         return _call = RunAsync(_call);

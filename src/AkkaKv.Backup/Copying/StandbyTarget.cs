@@ -34,7 +34,10 @@ internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, str
     /// <summary>How many times a restore point was applied to the target.</summary>
     public long Steps { get; private set; }
 
-    /// <summary>Whether the operator has allowed the live copy to delete the target cluster's keys when it applies its first restore point. If an earlier run has already filled the target, --force is needed too, because --replace may be left over from the first start.</summary>
+    /// <summary>
+    /// Whether the operator has allowed the live copy to delete the target cluster's keys when it applies its first restore point. If an earlier run has
+    /// already filled the target, --force is needed too, because --replace may be left over from the first start.
+    /// </summary>
     public bool MayReplace => options.Replaces && !HasBegun && (options.Forces || _state?.Mark is not { Job: Job });
 
     /// <summary>A counter that changes whenever the copy clears hash slots on the target cluster in order to refill them.</summary>
@@ -42,7 +45,10 @@ internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, str
 
     public async Task<long> CountKeysAsync(CancellationToken stop) => (await target.InspectAsync(stop)).Keys;
 
-    /// <summary>Throws if this live copy may not overwrite the target cluster. If the target holds an earlier run of the same copy, returns the name of the restore point at which that run was suspended; otherwise null.</summary>
+    /// <summary>
+    /// Throws if this live copy may not overwrite the target cluster. If the target holds an earlier run of the same copy, returns the name of the restore
+    /// point at which that run was suspended; otherwise null.
+    /// </summary>
     public async Task<string?> AdmitAsync(CancellationToken stop)
     {
         var former = _state;
@@ -109,14 +115,22 @@ internal sealed class StandbyTarget(JobEventLoop loop, ClusterTarget target, str
         await CompleteAsync(point, stop);
     }
 
-    /// <summary>Checks the copy's target cluster while there is no new restore point to apply: detects whether it was promoted to normal use, and rewrites any data that it has lost.</summary>
+    /// <summary>
+    /// Checks the copy's target cluster while there is no new restore point to apply: detects whether it was promoted to normal use, and rewrites any data that
+    /// it has lost.
+    /// </summary>
     public Task WatchAsync(CancellationToken stop) =>
         !HasBegun ? AdmitAsync(stop) : Applied is { } point ? AdvanceAsync(point, stop) : target.CommitAsync(stop);
 
-    /// <summary>Writes to every shard of the target cluster, so that the live copy's next update of the target can detect whether a shard has lost any data written so far.</summary>
+    /// <summary>
+    /// Writes to every shard of the target cluster, so that the live copy's next update of the target can detect whether a shard has lost any data written so
+    /// far.
+    /// </summary>
     public Task ProbeAsync(CancellationToken stop) => target.SetCompleteAsync(true, stop);
 
-    /// <summary>Stores the name of the last applied restore point, if any, in the target cluster, so that the live copy can resume from there when it is run again.</summary>
+    /// <summary>
+    /// Stores the name of the last applied restore point, if any, in the target cluster, so that the live copy can resume from there when it is run again.
+    /// </summary>
     public Task SuspendAsync(CancellationToken stop) =>
         HasBegun && Applied is { } point ? target.SuspendAsync(CopyStagingArchive.NameOf(point), stop) : Task.CompletedTask;
 

@@ -14,7 +14,8 @@ internal sealed class WorkDirectory(JobEventLoop loop, string path, IDiskFile lo
         var (disk, lockPath) = (loop.Machine.Disk, Path.Combine(path, LockName));
         try
         {
-            // The cluster copy fsyncs its lock file before it creates its local archive. So only an archive with a lock file beside it is known to belong to a copy and is safe to delete.
+            // The cluster copy fsyncs its lock file before it creates its local archive. So only an archive with a lock file beside it is known to belong to a
+            // copy and is safe to delete.
             if (disk.Exists(ArchiveIn(path)) && !disk.FileExists(lockPath))
             {
                 throw new BackupException(BackupFailureKind.InUse, $"{ArchiveIn(path)} was not made by a copy. Remove it, or choose another --work-dir.");
@@ -40,7 +41,10 @@ internal sealed class WorkDirectory(JobEventLoop loop, string path, IDiskFile lo
         }
     });
 
-    /// <summary>Deletes the cluster copy's local archive but keeps the empty lock file. If the lock file were deleted, two later copy jobs could each lock a different file of that name.</summary>
+    /// <summary>
+    /// Deletes the cluster copy's local archive but keeps the empty lock file. If the lock file were deleted, two later copy jobs could each lock a different
+    /// file of that name.
+    /// </summary>
     public Task DeleteArchiveAsync() => loop.OffloadAsync(() =>
     {
         try

@@ -12,7 +12,10 @@ internal sealed class BackupChainLogState(BackupChain chain, long startedAt)
     /// <summary>When the base snapshot was taken, on the monotonic clock.</summary>
     public long StartedAt => startedAt;
 
-    /// <summary>The position in the replication stream up to which the backup has the shard's log. It is always a committed position, so that after a failover the backup can continue from it at the new master.</summary>
+    /// <summary>
+    /// The position in the replication stream up to which the backup has the shard's log. It is always a committed position, so that after a failover the
+    /// backup can continue from it at the new master.
+    /// </summary>
     public StreamPosition End { get; set; } = chain.End;
 
     /// <summary>

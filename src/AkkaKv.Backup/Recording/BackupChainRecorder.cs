@@ -33,7 +33,10 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
 
     public bool Awaits(Checkpoint checkpoint) => _session?.Awaits(checkpoint) == true;
 
-    /// <summary>Passes a checkpoint (a master's committed replication offset) to the backup's replication connection. If there is no connection, it opens one, because the checkpoint proves that the server is a working master.</summary>
+    /// <summary>
+    /// Passes a checkpoint (a master's committed replication offset) to the backup's replication connection. If there is no connection, it opens one, because
+    /// the checkpoint proves that the server is a working master.
+    /// </summary>
     public void Commit(Checkpoint checkpoint)
     {
         if (_session is not null)
@@ -73,7 +76,10 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
         }
     }
 
-    /// <summary>Records that the backup has caught up with the master: its replication log has reached a checkpoint (a committed offset) that was taken while the backup was streaming.</summary>
+    /// <summary>
+    /// Records that the backup has caught up with the master: its replication log has reached a checkpoint (a committed offset) that was taken while the backup
+    /// was streaming.
+    /// </summary>
     public void NoteCaughtUp()
     {
         if (_isRecovering)
@@ -95,7 +101,9 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
         Log = null;
     }
 
-    /// <summary>Closes the replication connection to the master. A later backup run may go on recording from the same offset, unless the backup chain was ended.</summary>
+    /// <summary>
+    /// Closes the replication connection to the master. A later backup run may go on recording from the same offset, unless the backup chain was ended.
+    /// </summary>
     public void Dispose()
     {
         _closed.Cancel();
@@ -109,7 +117,8 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
             await _session.RunAsync();
         }
 
-        // Taking a snapshot is expensive for the master. So wait longer before each retry if the last attempt took a snapshot but then failed to catch up with the master's replication stream.
+        // Taking a snapshot is expensive for the master. So wait longer before each retry if the last attempt took a snapshot but then failed to catch up with
+        // the master's replication stream.
         if (_hasTakenSnapshot)
         {
             _retryMs = Math.Min(_retryMs * 3, RetryMaxMs);

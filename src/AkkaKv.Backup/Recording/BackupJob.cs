@@ -47,7 +47,8 @@ internal static class BackupJob
         var layout = await ClusterLayoutMonitor.FindFirstAsync(loop, finder, access, long.MaxValue, stop);
         var writer = await ArchiveWriter.OpenAsync(loop, store, archiveOptions with { IsContinuous = true, ClusterId = layout.ClusterId }, stop);
 
-        // By default, take a new snapshot after half the retention period. A snapshot and its replication log are deleted together, so data can outlive that period by up to the time between two snapshots.
+        // By default, take a new snapshot after half the retention period. A snapshot and its replication log are deleted together, so data can outlive that
+        // period by up to the time between two snapshots.
         var options = recorderOptions with
         {
             RebaseAfterMs = recorderOptions.RebaseAfterMs ?? (archiveOptions.RetentionMs / 2),

@@ -25,7 +25,10 @@ internal sealed class BackupRecorderContext(
     /// <summary>Wakes the recorder when a checkpoint request or a log has made progress, or a task has ended.</summary>
     public EventLoopSignal Changed { get; } = new(loop);
 
-    /// <summary>The most recent barrier at which the masters hold back their replies so that a restore point is consistent across shards. Clients wait while it lasts, so the backup postpones slow work on its event loop until it ends.</summary>
+    /// <summary>
+    /// The most recent barrier at which the masters hold back their replies so that a restore point is consistent across shards. Clients wait while it lasts,
+    /// so the backup postpones slow work on its event loop until it ends.
+    /// </summary>
     public CheckpointBarrier? Hold { get; set; }
 
     public RestorePoint? LastPoint { get; set; }

@@ -30,7 +30,8 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
 
     public void Commit(Checkpoint checkpoint)
     {
-        // The first PSYNC changes a master's replication id. A different id therefore indicates a new master only if the checkpoint was requested after the PSYNC.
+        // The first PSYNC changes a master's replication id. A different id therefore indicates a new master only if the checkpoint was requested after the
+        // PSYNC.
         if (checkpoint.Master != master || (_stream is not null && checkpoint.AskedAt > _synchronizedAt && checkpoint.ReplicationId != _stream.ReplicationId))
         {
             Drop("the shard has a new master");
@@ -112,7 +113,10 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
     private bool MayRetry(BackupException failure) =>
         _stream is null ? run.MayRetry(failure) : failure.IsTransient && _streamingSince is null && (run.IsContinuous || _storingSince is null);
 
-    /// <summary>Receives the master's snapshot and writes it to the archive. Losing the replication connection does not cancel an archive write: the session waits for it, so that no further snapshot is requested while the archive is down.</summary>
+    /// <summary>
+    /// Receives the master's snapshot and writes it to the archive. Losing the replication connection does not cancel an archive write: the session waits for
+    /// it, so that no further snapshot is requested while the archive is down.
+    /// </summary>
     private async Task StoreBaseAsync(PassiveReplicaLink link, UnarchivedStreamBuffer stream, StreamPosition start, CancellationToken dropped)
     {
         feed.BeginBase(master);
@@ -161,7 +165,8 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
                     _changed.Notify();
                 }
 
-                // Wait before the next read if little data arrived and no checkpoint is waiting for the replication stream. Fewer, larger reads are cheaper for both the master and this process.
+                // Wait before the next read if little data arrived and no checkpoint is waiting for the replication stream. Fewer, larger reads are cheaper for
+                // both the master and this process.
                 if (!stream.IsBehind && count < SmallInputBytes)
                 {
                     await _changed.WaitAsync(PollMs, dropped);

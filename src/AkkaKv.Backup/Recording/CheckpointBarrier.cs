@@ -1,6 +1,9 @@
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>Makes a backup wait until all masters have answered CHECKPOINT MARK before it sends CHECKPOINT COMMIT. If every master is still withholding its client replies when the wait ends, all masters were paused at the same instant.</summary>
+/// <summary>
+/// Makes a backup wait until all masters have answered CHECKPOINT MARK before it sends CHECKPOINT COMMIT. If every master is still withholding its client
+/// replies when the wait ends, all masters were paused at the same instant.
+/// </summary>
 internal sealed class CheckpointBarrier(JobEventLoop loop, int masters, int lengthMaxMs)
 {
     private readonly EventLoopSignal _ended = new(loop);

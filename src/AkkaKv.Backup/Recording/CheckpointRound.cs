@@ -1,6 +1,9 @@
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>A round of backup checkpoints, requested from all available masters at once. The round becomes a restore point if its checkpoints cover each hash slot exactly once.</summary>
+/// <summary>
+/// A round of backup checkpoints, requested from all available masters at once. The round becomes a restore point if its checkpoints cover each hash slot
+/// exactly once.
+/// </summary>
 internal sealed class CheckpointRound(long timeMs, long startedAt, bool seeksPoint)
 {
     /// <summary>The Unix time just before the round's first checkpoint request was sent. Each round has a later time than the previous round.</summary>
@@ -9,7 +12,9 @@ internal sealed class CheckpointRound(long timeMs, long startedAt, bool seeksPoi
     /// <summary>The start of the checkpoint round on the monotonic clock.</summary>
     public long StartedAt => startedAt;
 
-    /// <summary>Whether this round of backup checkpoints may become a restore point; false if it only serves to let more of the shards' replication logs be archived.</summary>
+    /// <summary>
+    /// Whether this round of backup checkpoints may become a restore point; false if it only serves to let more of the shards' replication logs be archived.
+    /// </summary>
     public bool SeeksPoint => seeksPoint;
 
     /// <summary>The number of masters that have neither answered the checkpoint request nor failed.</summary>

@@ -1,9 +1,15 @@
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>Decides when a continuous backup next requests a checkpoint from all masters, whether those checkpoints may become a restore point, and whether the masters must pause their client replies meanwhile.</summary>
+/// <summary>
+/// Decides when a continuous backup next requests a checkpoint from all masters, whether those checkpoints may become a restore point, and whether the masters
+/// must pause their client replies meanwhile.
+/// </summary>
 internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, ClusterLayoutMonitor cluster, RestorePointQueue points)
 {
-    /// <summary>The interval between two backup checkpoint pauses, as a multiple of the length of one pause. Masters withhold their replies during a pause, so this keeps clients waiting for at most 2% of the time.</summary>
+    /// <summary>
+    /// The interval between two backup checkpoint pauses, as a multiple of the length of one pause. Masters withhold their replies during a pause, so this
+    /// keeps clients waiting for at most 2% of the time.
+    /// </summary>
     public const int HoldSpacing = 50;
 
     private const long StragglerWaitMinMs = 500;

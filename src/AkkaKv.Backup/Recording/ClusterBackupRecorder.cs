@@ -100,7 +100,10 @@ internal sealed class ClusterBackupRecorder(
         due.MinBy(shard => shard.Feed.Log!.StartedAt)?.BeginRebase();
     }
 
-    /// <summary>Resumes the backup chains (a snapshot and its log) that the previous run left open. If that run ended while replacing a shard's base snapshot, the shard has two chains; the one that restore points refer to is continued, and the other is ended.</summary>
+    /// <summary>
+    /// Resumes the backup chains (a snapshot and its log) that the previous run left open. If that run ended while replacing a shard's base snapshot, the shard
+    /// has two chains; the one that restore points refer to is continued, and the other is ended.
+    /// </summary>
     private void Resume()
     {
         foreach (var chain in writer.Resumable.OrderByDescending(chain => chain.FirstPointMs))
@@ -160,7 +163,8 @@ internal sealed class ClusterBackupRecorder(
             run.Warn(PointsTopic, $"none can be taken, because {obstacle}");
         }
 
-        // A one-time backup fails if it makes no progress for too long. The timeout must cover several attempts at a restore point, and attempts are further apart the longer the masters are allowed to delay replies for one.
+        // A one-time backup fails if it makes no progress for too long. The timeout must cover several attempts at a restore point, and attempts are further
+        // apart the longer the masters are allowed to delay replies for one.
         if (!run.IsContinuous && stalledMs > PatienceMs + (3L * CheckpointRoundScheduler.HoldSpacing * options.HoldMs))
         {
             var detail = run.Problem is var (topic, message) ? $" {topic}: {message}." : "";

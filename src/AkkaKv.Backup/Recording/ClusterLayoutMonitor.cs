@@ -19,7 +19,9 @@ internal sealed class ClusterLayoutMonitor(BackupRecorderContext run, ClusterFin
     /// <summary>The hash slots that are assigned to some shard of the cluster. A restore point must cover all of them.</summary>
     public SlotSet Assigned { get; private set; } = SlotsOf(first);
 
-    /// <summary>Whether the known cluster layout may be out of date, because a master failed or contradicted it. The layout is then looked up again soon.</summary>
+    /// <summary>
+    /// Whether the known cluster layout may be out of date, because a master failed or contradicted it. The layout is then looked up again soon.
+    /// </summary>
     public bool IsSuspect { get; set; }
 
     /// <summary>Finds the cluster's initial layout. Waits through a failover, but fails soon if no server answers at the address.</summary>
@@ -76,7 +78,10 @@ internal sealed class ClusterLayoutMonitor(BackupRecorderContext run, ClusterFin
         }
     }
 
-    /// <summary>Throws if the source's cluster id has changed. A new, empty cluster at the old addresses must not overwrite the data in a backup archive or a standby cluster.</summary>
+    /// <summary>
+    /// Throws if the source's cluster id has changed. A new, empty cluster at the old addresses must not overwrite the data in a backup archive or a standby
+    /// cluster.
+    /// </summary>
     public void RequireSameCluster(string clusterId)
     {
         if (_clusterId.Length == 0)
@@ -95,7 +100,8 @@ internal sealed class ClusterLayoutMonitor(BackupRecorderContext run, ClusterFin
         RequireSameCluster(layout.ClusterId);
         Layout = layout;
 
-        // Keep counting a hash slot as assigned for a while after it disappears from the layout, because the node that was asked may omit it only briefly. A restore point without that slot would silently lose the slot's keys.
+        // Keep counting a hash slot as assigned for a while after it disappears from the layout, because the node that was asked may omit it only briefly. A
+        // restore point without that slot would silently lose the slot's keys.
         var slots = SlotsOf(layout);
         _shrunkAt = Assigned.Except(slots).IsEmpty ? null : _shrunkAt ?? run.Loop.NowMs;
         Assigned = run.Loop.NowMs - _shrunkAt >= UnassignedAfterMs ? slots : Assigned.Union(slots);

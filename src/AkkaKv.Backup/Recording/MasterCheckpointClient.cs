@@ -39,7 +39,10 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
         return await ReadOffsetAsync(round, stop);
     }
 
-    /// <summary>Reads the master's ACL users. Returns the same list instance, <paramref name="known"/>, if the users were read recently, are unchanged, or cannot be read.</summary>
+    /// <summary>
+    /// Reads the master's ACL users. Returns the same list instance, <paramref name="known"/>, if the users were read recently, are unchanged, or cannot be
+    /// read.
+    /// </summary>
     public async Task<IReadOnlyList<string>> ReadUsersAsync(IReadOnlyList<string> known, bool mustBeFresh, CancellationToken stop)
     {
         if (!mustBeFresh && run.Loop.NowMs < _usersDueAt)
@@ -95,7 +98,10 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
         };
     }
 
-    /// <summary>Reads the master's replication offset and hash slots atomically, in a transaction. The transaction contains no write, so CLIENT PAUSE WRITE does not block it.</summary>
+    /// <summary>
+    /// Reads the master's replication offset and hash slots atomically, in a transaction. The transaction contains no write, so CLIENT PAUSE WRITE does not
+    /// block it.
+    /// </summary>
     private async Task<Checkpoint> ReadOffsetAsync(CheckpointRound round, CancellationToken stop)
     {
         if (!cluster.Layout.IsSharded)
@@ -153,7 +159,10 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
         return new Checkpoint(Address, FindField(info, "master_replid"), offset, slots, round) { HasSplitSlot = hasSplitSlot };
     }
 
-    /// <summary>Throws if the master took too long to report its offset. A backup checkpoint carries the time of the request, so a late answer would make it include writes and flushes from after that time.</summary>
+    /// <summary>
+    /// Throws if the master took too long to report its offset. A backup checkpoint carries the time of the request, so a late answer would make it include
+    /// writes and flushes from after that time.
+    /// </summary>
     private void RequireTimely(CheckpointRound round)
     {
         if (run.Loop.NowMs - round.StartedAt > ReadingDelayMaxMs)

@@ -103,13 +103,17 @@ internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection con
         return payload.Read;
     }
 
-    /// <summary>Starts receiving the replication stream, and turns off the read timeout because an idle or paused master may send nothing for a long time. From now on, only checkpoint requests reveal a dead connection.</summary>
+    /// <summary>
+    /// Starts receiving the replication stream, and turns off the read timeout because an idle or paused master may send nothing for a long time. From now on,
+    /// only checkpoint requests reveal a dead connection.
+    /// </summary>
     public void BeginStream()
     {
         _isStreaming = true;
         connection.SilenceMaxMs = long.MaxValue;
 
-        // Report version 7.2.0, because Valkey's CLUSTER SETSLOT waits for every replica of version 8 or later. Append ACK so that the master does not reply to the REPLCONF, because a reply would break the replication connection.
+        // Report version 7.2.0, because Valkey's CLUSTER SETSLOT waits for every replica of version 8 or later. Append ACK so that the master does not reply to
+        // the REPLCONF, because a reply would break the replication connection.
         if (_knowsVersions)
         {
             connection.Send("REPLCONF", "version", "7.2.0", "ACK", "0");

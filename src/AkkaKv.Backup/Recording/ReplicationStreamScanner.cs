@@ -4,14 +4,18 @@ using AkkaKv.Backup.Archives;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>Scans a replication stream for a backup: finds where commands and transactions end, records FLUSHALL, FLUSHDB and SWAPDB, and blanks secrets. Each call continues where the previous input ended.</summary>
+/// <summary>
+/// Scans a replication stream for a backup: finds where commands and transactions end, records FLUSHALL, FLUSHDB and SWAPDB, and blanks secrets. Each call
+/// continues where the previous input ended.
+/// </summary>
 internal sealed class ReplicationStreamScanner(long offset, int database)
 {
     private const int HeaderLengthMax = 16;
 
     private readonly List<DatabaseEvent> _openEvents = [];
 
-    // The scan position and the start of the current command, both relative to the scanner's replication offset. The scan position may lie beyond the input, at the end of an argument that has not fully arrived.
+    // The scan position and the start of the current command, both relative to the scanner's replication offset. The scan position may lie beyond the input, at
+    // the end of an argument that has not fully arrived.
     private long _position;
     private int _commandStart;
 

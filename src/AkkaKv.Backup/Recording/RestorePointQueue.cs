@@ -2,13 +2,19 @@ using AkkaKv.Backup.Archives;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>Creates restore points, in order, from checkpoints (replication offsets) taken on all masters together. A restore point is added as soon as the backup has received each master's replication stream up to its checkpoint.</summary>
+/// <summary>
+/// Creates restore points, in order, from checkpoints (replication offsets) taken on all masters together. A restore point is added as soon as the backup has
+/// received each master's replication stream up to its checkpoint.
+/// </summary>
 internal sealed class RestorePointQueue(BackupRecorderContext run, ClusterLayoutMonitor cluster)
 {
     private const string OrderTopic = "Order across shards";
     private const int LapsedHoldsMin = 3;
 
-    /// <summary>For a consistent restore point, the backup briefly pauses the replies of all masters. It reports a problem once the pauses that failed add up to this many milliseconds, which takes 20 seconds because the attempts are rate-limited.</summary>
+    /// <summary>
+    /// For a consistent restore point, the backup briefly pauses the replies of all masters. It reports a problem once the pauses that failed add up to this
+    /// many milliseconds, which takes 20 seconds because the attempts are rate-limited.
+    /// </summary>
     private const long LapsedTotalMaxMs = 400;
 
     private readonly Queue<(CheckpointRound Round, bool HadHold)> _rounds = new();
@@ -16,7 +22,10 @@ internal sealed class RestorePointQueue(BackupRecorderContext run, ClusterLayout
 
     public bool IsEmpty => _rounds.Count == 0;
 
-    /// <summary>Whether all masters have answered the checkpoint request for the next restore point, so that it waits only for their replication streams to arrive up to those checkpoints.</summary>
+    /// <summary>
+    /// Whether all masters have answered the checkpoint request for the next restore point, so that it waits only for their replication streams to arrive up to
+    /// those checkpoints.
+    /// </summary>
     public bool AwaitsLogs => _rounds.TryPeek(out var next) && next.Round.Outstanding == 0;
 
     public void Enqueue(CheckpointRound round, bool hadHold) => _rounds.Enqueue((round, hadHold));

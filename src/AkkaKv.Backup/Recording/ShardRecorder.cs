@@ -117,7 +117,8 @@ internal sealed class ShardRecorder(BackupRecorderContext run, ClusterLayoutMoni
             return;
         }
 
-        // Discard the replacement backup chain (a new snapshot and its log) if the current chain has broken off, because the current chain's replication link is then already taking a new snapshot.
+        // Discard the replacement backup chain (a new snapshot and its log) if the current chain has broken off, because the current chain's replication link
+        // is then already taking a new snapshot.
         var unused = _replacement;
         if (Feed.Log is { } former)
         {

@@ -27,7 +27,10 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
 
     public bool CanAppend => _checkpoints.TryPeek(out var next) && (_scanned < _length || next.Offset <= _scanner.Offset);
 
-    /// <summary>Whether to read more of the replication stream from the master. The read-ahead limit is exceeded only to complete a command or transaction that a checkpoint already covers, because it must be archived whole.</summary>
+    /// <summary>
+    /// Whether to read more of the replication stream from the master. The read-ahead limit is exceeded only to complete a command or transaction that a
+    /// checkpoint already covers, because it must be archived whole.
+    /// </summary>
     public bool WantsInput => _length < ReadAheadBytes || (IsBehind && !CanAppend);
 
     public bool Awaits(Checkpoint checkpoint) => _checkpoints.Contains(checkpoint);
@@ -54,7 +57,10 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
         _length += bytes.Length;
     }
 
-    /// <summary>Appends buffered replication stream to the archive's log, at most up to the next checkpoint. Returns that checkpoint if the log has reached it, otherwise null. Requires <see cref="CanAppend"/>.</summary>
+    /// <summary>
+    /// Appends buffered replication stream to the archive's log, at most up to the next checkpoint. Returns that checkpoint if the log has reached it,
+    /// otherwise null. Requires <see cref="CanAppend"/>.
+    /// </summary>
     public Checkpoint? Append(BackupChainLogState log, IArchiveWriter writer)
     {
         var next = _checkpoints.Peek();

@@ -7,11 +7,15 @@ internal static class ChunkedParserInput
 {
     private const int SliceBytes = 64 * 1024;
 
-    /// <summary>Passes the input to <paramref name="take"/> in small chunks, and then calls <paramref name="complete"/>. If either callback fails, the error message identifies the input by <paramref name="name"/>.</summary>
+    /// <summary>
+    /// Passes the input to <paramref name="take"/> in small chunks, and then calls <paramref name="complete"/>. If either callback fails, the error message
+    /// identifies the input by <paramref name="name"/>.
+    /// </summary>
     public static async Task ReadAsync(
         string name, IAsyncEnumerable<ReadOnlyMemory<byte>> pieces, Func<ReadOnlyMemory<byte>, ValueTask> take, Action complete, CancellationToken stop)
     {
-        // Keep reading the backup data after a parse error. If a file's checksum then fails, that damage is the real cause, and the checksum error names the exact file.
+        // Keep reading the backup data after a parse error. If a file's checksum then fails, that damage is the real cause, and the checksum error names the
+        // exact file.
         BackupException? problem = null;
         await foreach (var piece in pieces)
         {

@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>An immutable set of function libraries. Every source shard's replication stream repeats the same FUNCTION commands, so a replay applies them to this set and sends only the result to the target.</summary>
+/// <summary>
+/// An immutable set of function libraries. Every source shard's replication stream repeats the same FUNCTION commands, so a replay applies them to this set and
+/// sends only the result to the target.
+/// </summary>
 internal sealed class FunctionLibrarySet
 {
     private readonly ImmutableSortedDictionary<string, byte[]> _sources;

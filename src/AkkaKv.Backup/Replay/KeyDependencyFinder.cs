@@ -4,7 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>Scans a backup's replication log for the source keys of commands, such as RENAME, that write keys of a <see cref="KeySelection"/>. The scan keeps the key names of all such commands in memory, so it runs only when a replay finds a source key missing.</summary>
+/// <summary>
+/// Scans a backup's replication log for the source keys of commands, such as RENAME, that write keys of a <see cref="KeySelection"/>. The scan keeps the key
+/// names of all such commands in memory, so it runs only when a replay finds a source key missing.
+/// </summary>
 internal sealed class KeyDependencyFinder(KeySelection selection)
 {
     private readonly ReplicationCommandAssembler _buffer = new();

@@ -33,7 +33,9 @@ internal sealed class KeySelection(SlotSet slots, byte[]? glob)
 
     public ReadOnlySpan<byte> NameOf(ReadOnlySpan<byte> key) => TemporaryNameOf(key) is { } name ? name : key;
 
-    /// <summary>Adds a key to the replay because a requested key was derived from it, for example by RENAME. Returns false if the key is already being replayed.</summary>
+    /// <summary>
+    /// Adds a key to the replay because a requested key was derived from it, for example by RENAME. Returns false if the key is already being replayed.
+    /// </summary>
     public bool AddInput(ReadOnlySpan<byte> key)
     {
         if (Needs(key))
@@ -41,7 +43,8 @@ internal sealed class KeySelection(SlotSet slots, byte[]? glob)
             return false;
         }
 
-        // Give the key a temporary name in one of the hash slots being restored, so that clearing those slots also removes it. Prefer the key's own slot, so that replayed commands do not span shards.
+        // Give the key a temporary name in one of the hash slots being restored, so that clearing those slots also removes it. Prefer the key's own slot, so
+        // that replayed commands do not span shards.
         var slot = KeySlot.Of(key);
         var tag = TagOfSlot.Value[slots.Has(slot) ? slot : slots.Ranges[0].First];
         _temporaryNames.Add(key.ToArray(), [.. TemporaryGlob[..^1], .. Digits(tag), (byte)'}', .. key]);

@@ -11,12 +11,18 @@ internal sealed class LogReplay(SelectedKeyWriter writer, ReplayStreamState star
     private bool _isInTransaction;
     private bool _hasUnexpectedSwap;
 
-    /// <summary>The hash slots whose keys must be deleted on the restore target before the next write. They are collected because Valkey's stream flushes slots one at a time, and each deletion scans the target's keys.</summary>
+    /// <summary>
+    /// The hash slots whose keys must be deleted on the restore target before the next write. They are collected because Valkey's stream flushes slots one at a
+    /// time, and each deletion scans the target's keys.
+    /// </summary>
     private SlotSet _trimmed = SlotSet.None;
 
     public ReplayStreamState State { get; private set; } = start;
 
-    /// <summary>Whether the log replay cannot continue, so that the keys selected for the restore must be rebuilt from the base snapshot. The replay then writes nothing more.</summary>
+    /// <summary>
+    /// Whether the log replay cannot continue, so that the keys selected for the restore must be rebuilt from the base snapshot. The replay then writes nothing
+    /// more.
+    /// </summary>
     public bool IsStuck => _hasUnexpectedSwap || writer.LacksInput;
 
     /// <summary>Whether the replayed log contained a flush command, which may have dropped the search indexes on the server being restored.</summary>

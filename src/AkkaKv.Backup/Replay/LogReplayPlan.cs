@@ -9,7 +9,10 @@ namespace AkkaKv.Backup.Replay;
 /// <param name="Steps">The non-empty log ranges to replay, in stream order.</param>
 internal sealed record LogReplayPlan(ShardPosition Start, IReadOnlyList<(string ChainId, long From, long To)> Steps)
 {
-    /// <summary>Finds the log ranges that lead from a restore point to a later position of a shard. Returns null if that position does not follow from the restore point, or if part of the log is no longer in the archive.</summary>
+    /// <summary>
+    /// Finds the log ranges that lead from a restore point to a later position of a shard. Returns null if that position does not follow from the restore
+    /// point, or if part of the log is no longer in the archive.
+    /// </summary>
     public static async Task<LogReplayPlan?> FindAsync(IArchiveReader archive, RestorePoint from, ShardPosition to, CancellationToken stop)
     {
         var steps = new List<(string ChainId, long From, long To)>();

@@ -68,10 +68,15 @@ internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
     /// <summary>Called for each completely loaded key. The entry is valid only during the call.</summary>
     protected abstract void OnValue(Entry entry);
 
-    /// <summary>Called for each key with a string value. By default the key is loaded into the temporary store and then passed to <see cref="OnValue"/>.</summary>
+    /// <summary>
+    /// Called for each key with a string value. By default the key is loaded into the temporary store and then passed to <see cref="OnValue"/>.
+    /// </summary>
     protected virtual void OnText(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts) => OnString(key, value, facts);
 
-    /// <summary>Hands over the temporary store that holds the current key, so that the entry stays valid after <see cref="OnValue"/> returns. The caller must dispose the store.</summary>
+    /// <summary>
+    /// Hands over the temporary store that holds the current key, so that the entry stays valid after <see cref="OnValue"/> returns. The caller must dispose
+    /// the store.
+    /// </summary>
     protected Store TakeStore()
     {
         var taken = _scratch;

@@ -65,7 +65,10 @@ internal static class ReplicationCommandClassifier
     public static int PayloadWithoutChecksum(CommandRow row, in Arguments command) =>
         row.Name is "restore" or "restore-asking" && command[3] is [.., 0, 0, 0, 0, 0, 0, 0, 0] ? 3 : 0;
 
-    /// <summary>Detects an XCLAIM with JUSTID before FORCE, which only the slot migrations of Redis and Valkey send, and returns the argument position of JUSTID; otherwise 0. For such a command those servers remove a deleted entry from the pending list, which AkkaKv does only if JUSTID is absent.</summary>
+    /// <summary>
+    /// Detects an XCLAIM with JUSTID before FORCE, which only the slot migrations of Redis and Valkey send, and returns the argument position of JUSTID;
+    /// otherwise 0. For such a command those servers remove a deleted entry from the pending list, which AkkaKv does only if JUSTID is absent.
+    /// </summary>
     public static int ForeignJustId(CommandRow row, in Arguments command) =>
         command.Count == 12 && row.Name == "xclaim" && command[10].SequenceEqual("JUSTID"u8) ? 10 : 0;
 

@@ -4,25 +4,37 @@ using AkkaKv.Commands.Search;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>Updates a destination server's data from one restore point to another. Slots with an unbroken replication history only get the new part of the log; all others are cleared and rebuilt from snapshot and log.</summary>
+/// <summary>
+/// Updates a destination server's data from one restore point to another. Slots with an unbroken replication history only get the new part of the log; all
+/// others are cleared and rebuilt from snapshot and log.
+/// </summary>
 internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader archive, IReplayTarget target, JobProgress progress)
 {
     /// <summary>The replay state (selected database, functions and search indexes) at each log position that earlier calls have reached.</summary>
     private readonly Dictionary<(string ChainId, long Offset), ReplayStreamState> _states = [];
 
-    /// <summary>The keys to replay for each shard position that a dry run has verified. Besides the requested keys, they include the keys that those were derived from, such as the source of a RENAME.</summary>
+    /// <summary>
+    /// The keys to replay for each shard position that a dry run has verified. Besides the requested keys, they include the keys that those were derived from,
+    /// such as the source of a RENAME.
+    /// </summary>
     private readonly Dictionary<ShardPosition, KeySelection> _checked = [];
     private readonly HashSet<string> _reportedLosses = [];
     private FunctionLibrarySet? _sentLibraries;
     private IndexDefinitionSet? _sentIndexes;
 
-    /// <summary>A glob pattern that limits the restore to matching keys; functions and search indexes are then not restored. When the destination clears slots, it must delete only matching keys too.</summary>
+    /// <summary>
+    /// A glob pattern that limits the restore to matching keys; functions and search indexes are then not restored. When the destination clears slots, it must
+    /// delete only matching keys too.
+    /// </summary>
     public byte[]? Match { get; init; }
 
     /// <summary>Whether to keep the target's function libraries that the restore point does not have.</summary>
     public bool KeepsOtherFunctions { get; init; }
 
-    /// <summary>Verifies a restore point with a dry run, which reads all the data that it needs and writes nothing. Returns the restore point's functions and search indexes.</summary>
+    /// <summary>
+    /// Verifies a restore point with a dry run, which reads all the data that it needs and writes nothing. Returns the restore point's functions and search
+    /// indexes.
+    /// </summary>
     public async Task<(FunctionLibrarySet Libraries, IndexDefinitionSet Indexes)> CheckAsync(RestorePoint point, VerifyingTarget check, CancellationToken stop)
     {
         foreach (var shard in point.Shards)
@@ -35,7 +47,10 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
         return (await FindLibrariesAsync(point, stop), indexes);
     }
 
-    /// <summary>Updates the data on the destination server from restore point <paramref name="from"/> to restore point <paramref name="to"/>, and commits the result. A null <paramref name="from"/> means that the destination is empty.</summary>
+    /// <summary>
+    /// Updates the data on the destination server from restore point <paramref name="from"/> to restore point <paramref name="to"/>, and commits the result. A
+    /// null <paramref name="from"/> means that the destination is empty.
+    /// </summary>
     public async Task AdvanceAsync(RestorePoint? from, RestorePoint to, CancellationToken stop)
     {
         var stale = SlotSet.All;
@@ -151,7 +166,9 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
         return Conclude(shard, log);
     }
 
-    /// <summary>Finishes replaying a shard's log. Returns true if the replay reached the requested offset, or false if the keys must be rebuilt from the snapshot.</summary>
+    /// <summary>
+    /// Finishes replaying a shard's log. Returns true if the replay reached the requested offset, or false if the keys must be rebuilt from the snapshot.
+    /// </summary>
     private bool Conclude(ShardPosition position, LogReplay log)
     {
         if (!log.IsStuck)

@@ -23,7 +23,10 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
 
     public SwapDbMap Databases => databases;
 
-    /// <summary>Whether a write was skipped during replay because it reads a key that is not selected for the restore. From that write on, the selected keys have wrong values.</summary>
+    /// <summary>
+    /// Whether a write was skipped during replay because it reads a key that is not selected for the restore. From that write on, the selected keys have wrong
+    /// values.
+    /// </summary>
     public bool LacksInput { get; private set; }
 
     /// <summary>Writes a string key that is selected for replay to the target.</summary>
@@ -78,7 +81,10 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
         }
     }
 
-    /// <summary>Records a key that is left out of the replay. Backup verification looks among such keys for marker keys, which show that the source cluster was itself in the middle of a restore.</summary>
+    /// <summary>
+    /// Records a key that is left out of the replay. Backup verification looks among such keys for marker keys, which show that the source cluster was itself
+    /// in the middle of a restore.
+    /// </summary>
     public void Skip(ReadOnlySpan<byte> key, bool exists)
     {
         if (target is VerifyingTarget check && selection.Slots.Has(KeySlot.Of(key)))
@@ -87,7 +93,10 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
         }
     }
 
-    /// <summary>Removes helper keys from the restore target: keys that were replayed under temporary names only because selected keys are computed from them. Only those whose original names hash to the given slots are removed.</summary>
+    /// <summary>
+    /// Removes helper keys from the restore target: keys that were replayed under temporary names only because selected keys are computed from them. Only those
+    /// whose original names hash to the given slots are removed.
+    /// </summary>
     public async Task RemoveInputsAsync(SlotSet slots, CancellationToken stop)
     {
         foreach (var input in selection.Inputs.Where(input => slots.Has(KeySlot.Of(input))))

@@ -2,7 +2,10 @@ using AkkaKv.Backup.Archives;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>Maps each database number to the number that its keys will have after the SWAPDB commands still to be replayed. The target cluster cannot apply SWAPDB to only some hash slots, so keys are written directly to their final database.</summary>
+/// <summary>
+/// Maps each database number to the number that its keys will have after the SWAPDB commands still to be replayed. The target cluster cannot apply SWAPDB to
+/// only some hash slots, so keys are written directly to their final database.
+/// </summary>
 internal sealed class SwapDbMap
 {
     private readonly Dictionary<int, int> _finalNumbers = [];

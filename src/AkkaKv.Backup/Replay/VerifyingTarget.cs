@@ -10,7 +10,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>A dummy target cluster for verifying a backup by replaying it. It counts keys and writes, and refuses data that the real target cluster could not store.</summary>
+/// <summary>
+/// A dummy target cluster for verifying a backup by replaying it. It counts keys and writes, and refuses data that the real target cluster could not store.
+/// </summary>
 internal sealed class VerifyingTarget(JobEventLoop loop, int databases) : IReplayTarget, IDisposable
 {
     private readonly Store _scratch = new(1, loop.Machine.Random.NextUInt64());

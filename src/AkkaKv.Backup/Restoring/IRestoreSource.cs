@@ -12,6 +12,8 @@ internal interface IRestoreSource
     /// </summary>
     Task<RestoreReport> CheckAsync(int databases, CancellationToken stop);
 
-    /// <summary>Writes the backup's functions, its search indexes and the keys of the given hash slots to the target cluster. Those slots must be empty on the target.</summary>
+    /// <summary>
+    /// Writes the backup's functions, its search indexes and the keys of the given hash slots to the target cluster. Those slots must be empty on the target.
+    /// </summary>
     Task WriteAsync(SlotSet slots, CancellationToken stop);
 }

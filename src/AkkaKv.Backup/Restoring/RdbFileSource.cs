@@ -56,7 +56,8 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
             (keys, expired) = (keys + check.Counts.Keys, expired + replay.ExpiredKeys);
         }
 
-        // Use the index definitions of RDB files without keys only if no file has keys. Such a file may come from a shard without slots, which still lists indexes that have since been dropped.
+        // Use the index definitions of RDB files without keys only if no file has keys. Such a file may come from a shard without slots, which still lists
+        // indexes that have since been dropped.
         if (keys == 0)
         {
             _indexes = ofEmptyFiles;
@@ -100,7 +101,10 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
 
     public void Dispose() => _files.ForEach(file => file.Dispose());
 
-    /// <summary>Plans the order in which the RDB files are restored, so that the file with the most keys of a hash slot is written last. Returns the slots that have keys in several files.</summary>
+    /// <summary>
+    /// Plans the order in which the RDB files are restored, so that the file with the most keys of a hash slot is written last. Returns the slots that have
+    /// keys in several files.
+    /// </summary>
     private SlotSet PlanPasses(long[][] counts)
     {
         var lost = counts.Select(_ => new List<SlotRange>()).ToArray();

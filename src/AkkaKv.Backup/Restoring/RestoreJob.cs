@@ -36,7 +36,8 @@ internal static class RestoreJob
             }
             catch (BackupException) when (source.IsHalfRestored && options.AtMs is null)
             {
-                // The newest restore point is itself half restored: a continuous backup of the target cluster captured it during an interrupted run of this same restore. Retry with the time that the interrupted run chose, which is stored in its marker key on the target.
+                // The newest restore point is itself half restored: a continuous backup of the target cluster captured it during an interrupted run of this
+                // same restore. Retry with the time that the interrupted run chose, which is stored in its marker key on the target.
                 if (FindInterruptedTime(await cluster.InspectAsync(stop), options) is not { } timeMs || timeMs >= point.TimeMs
                     || (await archive.FindPointsAsync(timeMs, stop)).Before is not { } chosen)
                 {
@@ -80,7 +81,10 @@ internal static class RestoreJob
     private static IReplayTarget Limit(ClusterTarget cluster, RestoreOptions options) =>
         options.Match is { } glob ? new KeyPatternTarget(cluster, glob) : cluster;
 
-    /// <summary>Builds the start of the description that a running restore stores in its marker key on the target. That text records which keys the restore replaces, in case it is interrupted. The glob pattern is quoted in chunks, because the quoting function truncates long input.</summary>
+    /// <summary>
+    /// Builds the start of the description that a running restore stores in its marker key on the target. That text records which keys the restore replaces, in
+    /// case it is interrupted. The glob pattern is quoted in chunks, because the quoting function truncates long input.
+    /// </summary>
     private static string ScopeOf(RestoreOptions options) =>
         options.Match is { } glob ? $"keys that match {string.Concat(glob.Chunk(100).Select(piece => IncompatibleKey.Quote(piece)))} from " : "all keys from ";
 

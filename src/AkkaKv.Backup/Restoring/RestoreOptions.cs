@@ -14,7 +14,9 @@ internal sealed record RestoreOptions
     /// <summary>Only keys that match this glob are removed and written. Functions, search indexes and users stay as they are.</summary>
     public byte[]? Match { get; init; }
 
-    /// <summary>A description of the backup being restored. It is stored in a marker key that stays in the target cluster until the restore is complete.</summary>
+    /// <summary>
+    /// A description of the backup being restored. It is stored in a marker key that stays in the target cluster until the restore is complete.
+    /// </summary>
     public string Description { get; init; } = "";
 
     /// <summary>How long the target may be unreachable; null: for ever.</summary>

@@ -3,7 +3,10 @@ using AkkaKv.Backup.Replay;
 
 namespace AkkaKv.Backup.Restoring;
 
-/// <summary>Chooses the restore point for a requested time. The restore point includes every write acknowledged before that time, and few later ones. It never includes a FLUSHALL or FLUSHDB at or after that time, since that is usually what the operator wants to undo.</summary>
+/// <summary>
+/// Chooses the restore point for a requested time. The restore point includes every write acknowledged before that time, and few later ones. It never includes
+/// a FLUSHALL or FLUSHDB at or after that time, since that is usually what the operator wants to undo.
+/// </summary>
 internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
 {
     private const long GapMinMs = 2_000;
@@ -13,7 +16,10 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
 
     public bool EndsBeforeFlush { get; private set; }
 
-    /// <summary>Chooses the restore point to restore. The result may combine several recorded restore points, and so may use one shard's backup twice, at different offsets for different hash slots.</summary>
+    /// <summary>
+    /// Chooses the restore point to restore. The result may combine several recorded restore points, and so may use one shard's backup twice, at different
+    /// offsets for different hash slots.
+    /// </summary>
     public async Task<RestorePoint> ChooseAsync(CancellationToken stop)
     {
         if (atMs is not { } at)
@@ -53,7 +59,11 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
     private async Task<RestorePoint> FindNewestAsync(CancellationToken stop) => (await archive.FindPointsAsync(long.MaxValue, stop)).Before
         ?? throw new BackupException(BackupFailureKind.Damaged, "The archive has no complete backup. Check its name, and whether the backup has finished");
 
-    /// <summary>Whether a restore point after the requested time is close enough to be used for it. For each shard, the replay must stop soon after that time, at the restore point or at a flush. The restore point must also continue a log of the preceding one; otherwise it belongs to another backup, which may have been taken after the data was lost.</summary>
+    /// <summary>
+    /// Whether a restore point after the requested time is close enough to be used for it. For each shard, the replay must stop soon after that time, at the
+    /// restore point or at a flush. The restore point must also continue a log of the preceding one; otherwise it belongs to another backup, which may have
+    /// been taken after the data was lost.
+    /// </summary>
     private async Task<bool> IsNearAsync(RestorePoint before, RestorePoint later, CancellationToken stop)
     {
         var continues = later.TimeMs == atMs;
@@ -79,7 +89,8 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
             return point;
         }
 
-        // Step back to a restore point that does not include the flush. Even one dated before the flush may include it, because its offsets are read shortly after its timestamp.
+        // Step back to a restore point that does not include the flush. Even one dated before the flush may include it, because its offsets are read shortly
+        // after its timestamp.
         var clean = before;
         while (await HasFlushAsync(clean, stop) && (await archive.FindPointsAsync(clean.TimeMs - 1, stop)).Before is { } earlier
             && clean.TimeMs - earlier.TimeMs <= 2 * GapMinMs)
@@ -100,7 +111,8 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
             }
         }
 
-        // Restore slots that changed shards around the flush from an earlier restore point. It is unknown whether they moved before or after the flush, so at the flush either shard's backup may have only some of their keys.
+        // Restore slots that changed shards around the flush from an earlier restore point. It is unknown whether they moved before or after the flush, so at
+        // the flush either shard's backup may have only some of their keys.
         var doubtful = new SlotSet(cuts.SelectMany(cut => cut.Position.Slots.Except(cut.FormerSlots).Ranges)).Intersect(flushed);
         if (!doubtful.IsEmpty)
         {
@@ -116,7 +128,10 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         return point with { TimeMs = Math.Min(point.TimeMs, atMs!.Value), Shards = shards, IsOrdered = shards.Count == 1 };
     }
 
-    /// <summary>Finds the hash slots that a shard owned at an earlier restore point, looking the shard up by name. This is needed when a full resync has started a new snapshot and log since that restore point.</summary>
+    /// <summary>
+    /// Finds the hash slots that a shard owned at an earlier restore point, looking the shard up by name. This is needed when a full resync has started a new
+    /// snapshot and log since that restore point.
+    /// </summary>
     private async Task<SlotSet> FindSlotsByNameAsync(RestorePoint earlier, ShardPosition position, CancellationToken stop)
     {
         var name = (await archive.FindChainAsync(position.ChainId, stop)).Shard;
@@ -131,7 +146,10 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         return SlotSet.None;
     }
 
-    /// <summary>Whether a flush that the restore must leave out happened between two restore points, in a shard whose backup log then ended, for example because of a full resync. The later restore point starts from a snapshot taken after the flush, so it cannot be restored without the flush.</summary>
+    /// <summary>
+    /// Whether a flush that the restore must leave out happened between two restore points, in a shard whose backup log then ended, for example because of a
+    /// full resync. The later restore point starts from a snapshot taken after the flush, so it cannot be restored without the flush.
+    /// </summary>
     private async Task<bool> HidesFlushAsync(RestorePoint earlier, RestorePoint later, CancellationToken stop)
     {
         var ended = earlier.Shards.ToList();
@@ -169,7 +187,10 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         return false;
     }
 
-    /// <summary>If a shard's log has a flush before the given position that the restore must leave out, returns the position of the first such flush. The log before the shard's latest snapshot is searched too, because that snapshot may have been taken after the flush.</summary>
+    /// <summary>
+    /// If a shard's log has a flush before the given position that the restore must leave out, returns the position of the first such flush. The log before the
+    /// shard's latest snapshot is searched too, because that snapshot may have been taken after the flush.
+    /// </summary>
     private async Task<ShardPosition?> FindFlushAsync(ShardPosition position, CancellationToken stop, long withinMs = long.MaxValue)
     {
         var chain = await archive.FindChainAsync(position.ChainId, stop);

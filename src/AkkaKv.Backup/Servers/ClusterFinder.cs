@@ -124,7 +124,8 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
 
     private void Learn(NodeClusterReport view)
     {
-        // A newly created AkkaKv cluster that had no cluster id at the last lookup may since have got one, and a master that we do not know yet. Accept such a report from the address that the user gave.
+        // A newly created AkkaKv cluster that had no cluster id at the last lookup may since have got one, and a master that we do not know yet. Accept such a
+        // report from the address that the user gave.
         var awaitsId = _clusterId.Length == 0 && _last is { HasCheckpoints: true, IsSharded: false };
         if (!IsOurs(view) && (view.Address != access.Address || view.IsSharded || (view.ClusterId != _clusterId && !awaitsId)))
         {
@@ -237,7 +238,8 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
     {
         var failures = round.Asked.Where(contact => !contact.IsSentinel).Select(round.Failures.GetValueOrDefault).OfType<BackupException>().ToList();
 
-        // Report a permanent error, such as a refused login, only on the first lookup or if none of the cluster's own data nodes has answered. Otherwise the error may come from another cluster's server at a reused address.
+        // Report a permanent error, such as a refused login, only on the first lookup or if none of the cluster's own data nodes has answered. Otherwise the
+        // error may come from another cluster's server at a reused address.
         if (failures.Find(failure => !failure.IsTransient) is { } refusal && (_last is null || !views.Exists(node => node.IsDataNode && IsOurs(node))))
         {
             return refusal;

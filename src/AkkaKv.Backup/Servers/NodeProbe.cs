@@ -80,7 +80,8 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerConnectionOptions acces
         var reply = await connection.CallAsync(["CHECKPOINT", "NODES"], stop);
         if (reply.IsError && reply.Text.StartsWith("ERR unknown", StringComparison.Ordinal))
         {
-            // An earlier AkkaKv release has no CHECKPOINT NODES, so tell a router from a data node by its error for CLIENT ROUTED 0: a router refuses the command, and a data node refuses the client id. The masters behind a router are then found through the replicas that INFO lists.
+            // An earlier AkkaKv release has no CHECKPOINT NODES, so tell a router from a data node by its error for CLIENT ROUTED 0: a router refuses the
+            // command, and a data node refuses the client id. The masters behind a router are then found through the replicas that INFO lists.
             return view with { IsRouter = (await connection.CallAsync(["CLIENT", "ROUTED", "0"], stop)).Text.Contains("router", StringComparison.Ordinal) };
         }
 
@@ -156,7 +157,8 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerConnectionOptions acces
             return ReadClusterNodes(view, (await connection.RequireAsync(["CLUSTER", "NODES"], stop)).Text);
         }
 
-        // A node lists its peers by the port that the nodes use among themselves, plain or TLS, which may not be the kind that the backup needs. Translate it with this node's own listening ports, assuming that all nodes use the same two ports.
+        // A node lists its peers by the port that the nodes use among themselves, plain or TLS, which may not be the kind that the backup needs. Translate it
+        // with this node's own listening ports, assuming that all nodes use the same two ports.
         var (plain, secure) = (ListenerPort(view.Info, "tcp"), ListenerPort(view.Info, "tls"));
         var (wanted, unwanted) = access.Tls is null ? (plain, secure) : (secure, plain);
         return view with

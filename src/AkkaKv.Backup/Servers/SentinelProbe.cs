@@ -9,7 +9,9 @@ internal static class SentinelProbe
     /// <summary>How long to listen for sentinels' hello messages. They are sent every two seconds, but some are skipped during a failover.</summary>
     private const long ListenMs = 10_000;
 
-    /// <summary>Asks a sentinel for the named master, or for all masters if the name is empty, and returns the given cluster report with the answer added.</summary>
+    /// <summary>
+    /// Asks a sentinel for the named master, or for all masters if the name is empty, and returns the given cluster report with the answer added.
+    /// </summary>
     public static async Task<NodeClusterReport> AskAsync(ServerConnection connection, NodeClusterReport view, string masterName, CancellationToken stop)
     {
         var all = (await connection.RequireAsync(["SENTINEL", "MASTERS"], stop)).Items

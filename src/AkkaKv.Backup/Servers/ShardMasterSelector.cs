@@ -8,7 +8,10 @@ internal sealed class ShardMasterSelector
     /// </summary>
     private readonly Dictionary<string, string> _names = [];
 
-    /// <summary>Whether a node belongs to the cluster being backed up, judged by whether it lists a shard that has been seen before. The node's own id proves nothing, because the node may have been reset and joined another cluster.</summary>
+    /// <summary>
+    /// Whether a node belongs to the cluster being backed up, judged by whether it lists a shard that has been seen before. The node's own id proves nothing,
+    /// because the node may have been reset and joined another cluster.
+    /// </summary>
     public bool Knows(NodeClusterReport node) =>
         node.Masters.Where(master => !master.Slots.IsEmpty).Any(master => _names.ContainsKey(master.Name) || master.ReplicaIds.Any(_names.ContainsKey));
 
@@ -31,7 +34,10 @@ internal sealed class ShardMasterSelector
         ];
     }
 
-    /// <summary>Determines the masters from the nodes' cluster node lists. As in Redis Cluster, what a node reports about itself overrides what others report, and a slot claimed by several masters goes to the one with the highest epoch.</summary>
+    /// <summary>
+    /// Determines the masters from the nodes' cluster node lists. As in Redis Cluster, what a node reports about itself overrides what others report, and a
+    /// slot claimed by several masters goes to the one with the highest epoch.
+    /// </summary>
     private List<ShardMaster> MergeNodeLists(IReadOnlyList<NodeClusterReport> nodes)
     {
         var answered = nodes.ToLookup(node => node.NodeId);

@@ -11,11 +11,16 @@ internal sealed class SingleMasterSelector(HostPort given)
     private readonly HashSet<string> _histories = [];
     private readonly HashSet<string> _processes = [];
 
-    /// <summary>The servers that acted as masters at the same time as the master selected for the backup. They have stopped replicating from it, so they lack its later writes.</summary>
+    /// <summary>
+    /// The servers that acted as masters at the same time as the master selected for the backup. They have stopped replicating from it, so they lack its later
+    /// writes.
+    /// </summary>
     private readonly HashSet<HostPort> _detached = [];
     private NodeClusterReport? _last;
 
-    /// <summary>Whether a server belongs to the cluster being backed up: it shares the master's replication history, or its run id was seen in that cluster before.</summary>
+    /// <summary>
+    /// Whether a server belongs to the cluster being backed up: it shares the master's replication history, or its run id was seen in that cluster before.
+    /// </summary>
     public bool Knows(NodeClusterReport node) => SharesHistory(node) || _processes.Contains(node.RunId);
 
     /// <param name="views">The servers' answers so far, without answers that have another cluster id.</param>
@@ -34,7 +39,8 @@ internal sealed class SingleMasterSelector(HostPort given)
             return masters.Find(node => node.RunId == runId && (IsOurs(node, views) || node.ClusterId == _last?.ClusterId));
         }
 
-        // If several masters are equally good candidates, keep the one selected before: a replica that an operator has merely detached with REPLICAOF NO ONE is not its successor.
+        // If several masters are equally good candidates, keep the one selected before: a replica that an operator has merely detached with REPLICAOF NO ONE is
+        // not its successor.
         var best = masters.Where(node => IsOurs(node, views) && !IsDetached(node, views))
             .MaxBy(node => (SharesHistory(node), ListReplicas(node, views).Count(), node.RunId == _last?.RunId));
         if (best is not null || !isFinal || _last is not { ClusterId.Length: 0 } || views.Any(node => Knows(node) && !_detached.Contains(node.Address)))
@@ -42,7 +48,8 @@ internal sealed class SingleMasterSelector(HostPort given)
             return best;
         }
 
-        // If all servers have restarted, none can be recognised as part of the cluster, so trust only the address that the operator gave. The server there may now report a cluster id, if it belongs to a new AkkaKv cluster that had none before.
+        // If all servers have restarted, none can be recognised as part of the cluster, so trust only the address that the operator gave. The server there may
+        // now report a cluster id, if it belongs to a new AkkaKv cluster that had none before.
         var history = views.FirstOrDefault(node => node.Address == given)?.ReplicationId;
         return masters.Find(node => node.ReplicationId == history && (node.ClusterId.Length == 0 || _last.HasCheckpoints));
     }
@@ -61,7 +68,10 @@ internal sealed class SingleMasterSelector(HostPort given)
     private static IEnumerable<NodeClusterReport> ListReplicas(NodeClusterReport master, IReadOnlyList<NodeClusterReport> views) =>
         views.Where(node => node is { IsDataNode: true, IsMaster: false } && node.ReplicationId == master.ReplicationId).DistinctBy(node => node.RunId);
 
-    /// <summary>Whether this server is a master only because an operator stopped it replicating from the master being backed up. It does not count as detached if the old master now replicates from it, as after a manual switchover.</summary>
+    /// <summary>
+    /// Whether this server is a master only because an operator stopped it replicating from the master being backed up. It does not count as detached if the
+    /// old master now replicates from it, as after a manual switchover.
+    /// </summary>
     private bool IsDetached(NodeClusterReport master, IReadOnlyList<NodeClusterReport> views) =>
         master.ClusterId.Length == 0 && _detached.Contains(master.Address)
             && !views.Any(node => node.Address == _last?.Address && node.ReplicationId == master.ReplicationId);

@@ -122,7 +122,8 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
 
     private bool TryPublish(string temporary, string target)
     {
-        // Publish the file with a hard link, because only that fails atomically if the name already exists. Fall back to a rename on file systems without hard links.
+        // Publish the file with a hard link, because only that fails atomically if the name already exists. Fall back to a rename on file systems without hard
+        // links.
         var isNew = _disk.TryLink(temporary, target);
         if (!isNew && !_disk.FileExists(target))
         {
@@ -165,7 +166,10 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
 
     private sealed class Upload(DirectoryStore store, string name, string temporary) : IUpload
     {
-        /// <summary>An upload is fsynced after every this many bytes. That keeps its final fsync short, and keeps it from delaying concurrent fsyncs of the backup's log files.</summary>
+        /// <summary>
+        /// An upload is fsynced after every this many bytes. That keeps its final fsync short, and keeps it from delaying concurrent fsyncs of the backup's log
+        /// files.
+        /// </summary>
         private const long SyncEveryBytes = 32 << 20;
 
         private IDiskFile? _file;

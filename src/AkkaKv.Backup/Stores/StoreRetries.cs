@@ -12,7 +12,9 @@ internal sealed class StoreRetries(JobEventLoop loop, bool isEndless)
     /// <summary>The number of failed calls to the archive's store.</summary>
     public long Errors { get; private set; }
 
-    /// <summary>Whether to retry when the archive's storage denies access. That makes sense once the credentials have worked, because they may be renewed.</summary>
+    /// <summary>
+    /// Whether to retry when the archive's storage denies access. That makes sense once the credentials have worked, because they may be renewed.
+    /// </summary>
     public bool RepeatsRefusals { get; set; }
 
     public async Task<T> RunAsync<T>(Func<Task<T>> call, CancellationToken stop, IUpload? upload = null)

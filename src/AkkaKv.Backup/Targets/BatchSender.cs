@@ -12,12 +12,18 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
 {
     private const int PairsPerCommandMax = 256;
 
-    /// <summary>The maximum number of cross-shard commands that are applied to the restore target at a time, because the values that they read are all in memory at once.</summary>
+    /// <summary>
+    /// The maximum number of cross-shard commands that are applied to the restore target at a time, because the values that they read are all in memory at
+    /// once.
+    /// </summary>
     private const int CrossingsPerRoundMax = 16;
 
     private readonly BitArray _waitingSlots = new(KeySlot.Count);
 
-    /// <summary>Two lists for each shard: the indexes of the batch entries that the current round sends to the shard, and for each command in the shard's transaction, the index of the batch entry that produced it.</summary>
+    /// <summary>
+    /// Two lists for each shard: the indexes of the batch entries that the current round sends to the shard, and for each command in the shard's transaction,
+    /// the index of the batch entry that produced it.
+    /// </summary>
     private readonly List<(List<int> Entries, List<int> Origins)> _parts = [];
     private readonly List<(int Slot, BackupException Error)> _errors = [];
 

@@ -7,7 +7,10 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>An AkkaKv node or cluster as the target of a restore or copy. One batch is filled while the one before it is applied.</summary>
-/// <remarks>The commands sent to the target must come from a replication stream or a snapshot, because conditional commands such as MSETNX are assumed to have succeeded at the source.</remarks>
+/// <remarks>
+/// The commands sent to the target must come from a replication stream or a snapshot, because conditional commands such as MSETNX are assumed to have succeeded
+/// at the source.
+/// </remarks>
 internal sealed class ClusterTarget : IReplayTarget, IDisposable
 {
     private const long IdleCheckIntervalMs = 1_000;
@@ -147,7 +150,10 @@ internal sealed class ClusterTarget : IReplayTarget, IDisposable
         return _sender.TakeLost();
     }
 
-    /// <summary>Records on the target cluster whether it holds a complete copy of the data (<see cref="UnfinishedJobMarker.IsComplete"/>). Any data loss on the target resets the flag.</summary>
+    /// <summary>
+    /// Records on the target cluster whether it holds a complete copy of the data (<see cref="UnfinishedJobMarker.IsComplete"/>). Any data loss on the target
+    /// resets the flag.
+    /// </summary>
     public async Task SetCompleteAsync(bool isComplete, CancellationToken stop)
     {
         await DrainAsync(stop);
@@ -155,7 +161,10 @@ internal sealed class ClusterTarget : IReplayTarget, IDisposable
         await _claim.RunEverywhereAsync(_ => new(), stop);
     }
 
-    /// <summary>Stores on the target cluster how far the suspended restore or copy has got (<see cref="UnfinishedJobMarker.SuspendedAt"/>), unless the target has lost writes since the last commit. Any later write clears the stored position.</summary>
+    /// <summary>
+    /// Stores on the target cluster how far the suspended restore or copy has got (<see cref="UnfinishedJobMarker.SuspendedAt"/>), unless the target has lost
+    /// writes since the last commit. Any later write clears the stored position.
+    /// </summary>
     public async Task SuspendAsync(string position, CancellationToken stop)
     {
         _claim.Suspension = (position, (await InspectAsync(stop)).Keys);
@@ -215,7 +224,8 @@ internal sealed class ClusterTarget : IReplayTarget, IDisposable
     {
         await DrainAsync(stop);
 
-        // Use FLUSHALL or FLUSHDB only if all hash slots are to be cleared, because a shard may have received other slots by the time the flush runs. Do not flush if search indexes must be kept, because a flush drops them too.
+        // Use FLUSHALL or FLUSHDB only if all hash slots are to be cleared, because a shard may have received other slots by the time the flush runs. Do not
+        // flush if search indexes must be kept, because a flush drops them too.
         var mayFlush = slots.IsAll && glob is null && !(_options.KeepsOtherIndexes && await HasIndexesAsync(stop));
         await new TargetKeyRemover(_masters, _claim, _sender).RunAsync(slots, database, glob, mayFlush, stop);
     }

@@ -9,7 +9,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>A batch of RESP-encoded commands for the target cluster, each with the hash slots of its keys. Commands are assigned to shards only when the batch is sent, because slots may move until then.</summary>
+/// <summary>
+/// A batch of RESP-encoded commands for the target cluster, each with the hash slots of its keys. Commands are assigned to shards only when the batch is sent,
+/// because slots may move until then.
+/// </summary>
 internal sealed class CommandBatch
 {
     /// <summary>
@@ -67,7 +70,10 @@ internal sealed class CommandBatch
 
     public void Add(int database, params ReadOnlySpan<byte[]> words) => Add(database, new OwnedArguments(words).View);
 
-    /// <summary>Adds a command to the batch, unless it writes one of the keys that record an unfinished restore or copy. The source cluster has such keys if it is itself being restored or copied into.</summary>
+    /// <summary>
+    /// Adds a command to the batch, unless it writes one of the keys that record an unfinished restore or copy. The source cluster has such keys if it is
+    /// itself being restored or copied into.
+    /// </summary>
     public void Add(int database, in Arguments command)
     {
         _keys.Clear();
@@ -172,7 +178,10 @@ internal sealed class CommandBatch
         }
     }
 
-    /// <summary>Splits a multi-key command into one command per hash slot. All writes to the same key stay in one command, because the command may validate them all before it applies the first.</summary>
+    /// <summary>
+    /// Splits a multi-key command into one command per hash slot. All writes to the same key stay in one command, because the command may validate them all
+    /// before it applies the first.
+    /// </summary>
     private void AddBySlot(int database, in Arguments command, int width)
     {
         var keys = new List<(int Slot, int Position)>(_keys.Count);
@@ -241,7 +250,10 @@ internal sealed class CommandBatch
         _entries.Add(new BatchedCommand(database, start.._bytes.WrittenCount, firstSlot.._slots.Count, IsPair: false));
     }
 
-    /// <summary>Reserves buffer space for a whole command, and returns the offset at which the command will start. Otherwise the CRLF after a huge value could make the buffer double in size.</summary>
+    /// <summary>
+    /// Reserves buffer space for a whole command, and returns the offset at which the command will start. Otherwise the CRLF after a huge value could make the
+    /// buffer double in size.
+    /// </summary>
     private int Reserve(long argumentBytes, int argumentCount)
     {
         var bytes = argumentBytes + ((argumentCount + 1L) * FramingBytesMax);

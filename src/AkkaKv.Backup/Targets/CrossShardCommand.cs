@@ -6,10 +6,16 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>Replays a command whose keys are on several shards of the target. The source keys are copied to temporary keys in the destination key's slot, and the command runs on those copies, which exist only within one transaction. For a move between lists, only the moved element is copied.</summary>
+/// <summary>
+/// Replays a command whose keys are on several shards of the target. The source keys are copied to temporary keys in the destination key's slot, and the
+/// command runs on those copies, which exist only within one transaction. For a move between lists, only the moved element is copied.
+/// </summary>
 internal sealed class CrossShardCommand
 {
-    /// <summary>The timeout for reading a source key with DUMP. It is longer than usual because a DUMP that times out starts from scratch on each retry, unlike a slow write.</summary>
+    /// <summary>
+    /// The timeout for reading a source key with DUMP. It is longer than usual because a DUMP that times out starts from scratch on each retry, unlike a slow
+    /// write.
+    /// </summary>
     private const long ReadSilenceMaxMs = 30_000;
 
     private readonly TargetMasters _masters;
@@ -54,7 +60,9 @@ internal sealed class CrossShardCommand
 
     private bool PushesLeft => !NamesEnds || Ascii.EqualsIgnoreCase(_words[4], "LEFT"u8);
 
-    /// <summary>Sends the requests that read the source keys of a cross-shard command. All earlier writes to the command's keys must already have been applied.</summary>
+    /// <summary>
+    /// Sends the requests that read the source keys of a cross-shard command. All earlier writes to the command's keys must already have been applied.
+    /// </summary>
     public void SendReads()
     {
         foreach (var key in _sources.Select(position => _words[position]))

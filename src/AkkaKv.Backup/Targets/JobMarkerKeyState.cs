@@ -8,10 +8,16 @@ internal sealed class JobMarkerKeyState(string key)
     /// <summary>The hash slots whose writes are tracked by this marker key, which a restore or copy updates in each of its transactions.</summary>
     public SlotSet Slots { get; set; } = SlotSet.None;
 
-    /// <summary>A restore or copy records its progress in a marker key on the target server. This is the key's last value that the target has acknowledged; null if the key is not expected to have one.</summary>
+    /// <summary>
+    /// A restore or copy records its progress in a marker key on the target server. This is the key's last value that the target has acknowledged; null if the
+    /// key is not expected to have one.
+    /// </summary>
     public string? Confirmed { get; set; }
 
-    /// <summary>For a restore or copy transaction whose outcome is unknown: the value that it writes to the progress marker key, and the callback to run if it turns out to have been applied.</summary>
+    /// <summary>
+    /// For a restore or copy transaction whose outcome is unknown: the value that it writes to the progress marker key, and the callback to run if it turns out
+    /// to have been applied.
+    /// </summary>
     public (string Value, Action? OnApplied)? Pending { get; set; }
 
     /// <summary>Records the final value of the restore's or copy's progress marker key, once no transaction in flight can change it any more.</summary>

@@ -26,7 +26,9 @@ internal sealed record JobMarkerValue(string Job, string Description, string Run
 
     public bool IsComplete { get; init; }
 
-    /// <summary>How far a suspended restore or copy had progressed, and how many keys the whole destination held at that time; null if the job is not suspended.</summary>
+    /// <summary>
+    /// How far a suspended restore or copy had progressed, and how many keys the whole destination held at that time; null if the job is not suspended.
+    /// </summary>
     public (string Position, long Keys)? Suspension { get; init; }
 
     public static string KeyOf(string job, int slot) =>
@@ -56,7 +58,10 @@ internal sealed record JobMarkerValue(string Job, string Description, string Run
         long Number(string name) => long.TryParse(Text(name), CultureInfo.InvariantCulture, out var number) ? number : 0;
     }
 
-    /// <summary>Builds the status of an unfinished restore or copy from the progress marker keys that it left in the destination's shards. Returns null if there are no marker keys.</summary>
+    /// <summary>
+    /// Builds the status of an unfinished restore or copy from the progress marker keys that it left in the destination's shards. Returns null if there are no
+    /// marker keys.
+    /// </summary>
     public static UnfinishedJobMarker? Summarize(IEnumerable<string> texts, IReadOnlyList<TargetShard> shards)
     {
         var marks = texts.Select(Parse).ToList();

@@ -24,7 +24,9 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
 
     public TargetShard OwnerOf(string key) => OwnerOf(KeySlot.Of(Encoding.UTF8.GetBytes(key)));
 
-    /// <summary>Runs an operation against the target's masters, connecting first if necessary. After a transient failure, reconnects and runs it again.</summary>
+    /// <summary>
+    /// Runs an operation against the target's masters, connecting first if necessary. After a transient failure, reconnects and runs it again.
+    /// </summary>
     public async Task RetryAsync(Func<Task> step, CancellationToken stop)
     {
         long? firstFailureMs = null;
@@ -82,7 +84,10 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
         return marks;
     }
 
-    /// <summary>Sends a command to the target's shards that own no slots. Such a shard copies users and settings only when it starts importing its first slots, so it would miss a change made during that import.</summary>
+    /// <summary>
+    /// Sends a command to the target's shards that own no slots. Such a shard copies users and settings only when it starts importing its first slots, so it
+    /// would miss a change made during that import.
+    /// </summary>
     public async Task SendToEmptyShardsAsync(OwnedArguments command, CancellationToken stop)
     {
         foreach (var master in (await _finder.FindAsync(stop)).Masters.Where(master => Shards.All(shard => shard.Name != master.Shard)))

@@ -2,8 +2,15 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>A restore or copy run's exclusive claim on its target cluster. It keeps a marker key in each shard, keeps import-mode on, and uses the marker keys to detect lost writes after a failure.</summary>
-/// <remarks>Every transaction writes a new value to its shard's marker key, under a WATCH that was acknowledged before the transaction was sent. After reconnecting, the job first rewrites each marker key, on whichever shard owns it by then. This aborts any transaction still in flight, so the key's value shows for certain whether the last transaction was applied. An unexpected value means that writes were lost, or that a newer run has taken over.</remarks>
+/// <summary>
+/// A restore or copy run's exclusive claim on its target cluster. It keeps a marker key in each shard, keeps import-mode on, and uses the marker keys to detect
+/// lost writes after a failure.
+/// </summary>
+/// <remarks>
+/// Every transaction writes a new value to its shard's marker key, under a WATCH that was acknowledged before the transaction was sent. After reconnecting, the
+/// job first rewrites each marker key, on whichever shard owns it by then. This aborts any transaction still in flight, so the key's value shows for certain
+/// whether the last transaction was applied. An unexpected value means that writes were lost, or that a newer run has taken over.
+/// </remarks>
 internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, TargetOptions options)
 {
     private readonly JobMarkerValue _identity = new(options.Job, options.Description, loop.Machine.Random.NextHex(16));
@@ -28,13 +35,19 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     /// </summary>
     public bool IsComplete { get; set; }
 
-    /// <summary>How far the restore or copy had got when it was suspended, and the target's key count at that time. Both are stored in the job's progress marker keys, unless the target has lost data.</summary>
+    /// <summary>
+    /// How far the restore or copy had got when it was suspended, and the target's key count at that time. Both are stored in the job's progress marker keys,
+    /// unless the target has lost data.
+    /// </summary>
     public (string Position, long Keys)? Suspension { get; set; }
 
     /// <summary>The slots that may have lost data since the caller last reset this set.</summary>
     public SlotSet Lost { get; set; } = SlotSet.None;
 
-    /// <summary>The progress marker keys that a suspended restore or copy left on the target, if the caller may want to keep that run's data. If the keys have changed by the time this run starts, all hash slots are treated as having lost data.</summary>
+    /// <summary>
+    /// The progress marker keys that a suspended restore or copy left on the target, if the caller may want to keep that run's data. If the keys have changed
+    /// by the time this run starts, all hash slots are treated as having lost data.
+    /// </summary>
     public IReadOnlyDictionary<string, string>? Inherited { get; set; }
 
     /// <summary>
@@ -46,7 +59,10 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         $"The target's marks are gone, as after a promotion. This {job} has stopped, because clients may be using it. If nobody promoted it, it has lost data: "
             + $"start again with --replace.");
 
-    /// <summary>Runs an operation on the target with retries, like <see cref="TargetMasters.RetryAsync"/>. Before each attempt, it determines whether every earlier transaction was applied.</summary>
+    /// <summary>
+    /// Runs an operation on the target with retries, like <see cref="TargetMasters.RetryAsync"/>. Before each attempt, it determines whether every earlier
+    /// transaction was applied.
+    /// </summary>
     public Task RetryAsync(Func<Task> step, CancellationToken stop) => masters.RetryAsync(
         async () =>
         {
@@ -122,7 +138,8 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
 
         await masters.EachAsync(shard => FenceAsync(shard, found, stop));
 
-        // Write each shard's marker key again, now after any keys that slot moves have brought to the shard. From here on, an intact marker key proves that the whole shard has lost no writes.
+        // Write each shard's marker key again, now after any keys that slot moves have brought to the shard. From here on, an intact marker key proves that the
+        // whole shard has lost no writes.
         await masters.EachAsync(
             shard => RunAsync(shard, KeepsImportMode ? new ShardTransaction().With(0, "CONFIG", "SET", "import-mode", "yes") : new(), stop));
         _marks.RemoveAll(mark => !_markOf.ContainsValue(mark));
@@ -166,7 +183,10 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         }
     }
 
-    /// <summary>Throws if the marker keys are gone and the target appears to have been promoted to normal use. Such a target must not be mistaken for one that has lost its data, because the job would then overwrite it.</summary>
+    /// <summary>
+    /// Throws if the marker keys are gone and the target appears to have been promoted to normal use. Such a target must not be mistaken for one that has lost
+    /// its data, because the job would then overwrite it.
+    /// </summary>
     private void RefuseFinishedTarget(SortedDictionary<string, string> found)
     {
         if (_known is { } known && found.Count == 0
@@ -209,7 +229,8 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
             return;
         }
 
-        // A changed marker key means lost data only if this run has completed its first check of the target or continues a suspended run. Otherwise nothing has been written yet.
+        // A changed marker key means lost data only if this run has completed its first check of the target or continues a suspended run. Otherwise nothing has
+        // been written yet.
         if (_known is not null || Inherited is not null)
         {
             Lose(mark.Slots, masters.OwnerOf(mark.Key), value is null ? "its mark is gone" : "its mark has an older value");
@@ -237,7 +258,10 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         }
     }
 
-    /// <summary>Stops an earlier restore or copy run that is still writing, by overwriting its marker key without WATCH; a watched transaction would lose every race against that run. The XX option keeps a delayed duplicate of this SET from recreating the key after the job has finished.</summary>
+    /// <summary>
+    /// Stops an earlier restore or copy run that is still writing, by overwriting its marker key without WATCH; a watched transaction would lose every race
+    /// against that run. The XX option keeps a delayed duplicate of this SET from recreating the key after the job has finished.
+    /// </summary>
     private async Task<string> InterruptAsync(TargetShard shard, string key, CancellationToken stop)
     {
         var value = NextValue();
@@ -260,7 +284,8 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
 
             foreach (var (key, value) in surplus)
             {
-                // Delete this run's marker key with DELIFEQ, so that a delayed duplicate of the command does no harm. An earlier run's marker key needs DEL, because that run may keep changing the value.
+                // Delete this run's marker key with DELIFEQ, so that a delayed duplicate of the command does no harm. An earlier run's marker key needs DEL,
+                // because that run may keep changing the value.
                 await masters.OwnerOf(key).Connection.RequireAsync(JobMarkerValue.Parse(value).Run == _identity.Run
                     ? ["DELIFEQ", key, value]
                     : ["DEL", key], stop);

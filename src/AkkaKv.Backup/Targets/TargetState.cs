@@ -13,6 +13,8 @@ internal sealed record TargetState(
 /// <summary>A restore or copy that is running or was interrupted.</summary>
 /// <param name="Job">The kind of job: "restore" or "copy".</param>
 /// <param name="Description">A description of the job's source, for operators.</param>
-/// <param name="SuspendedAt">The name of the restore point at which the job was suspended; null if it was not suspended, or if the destination's data have changed since.</param>
+/// <param name="SuspendedAt">
+/// The name of the restore point at which the job was suspended; null if it was not suspended, or if the destination's data have changed since.
+/// </param>
 /// <param name="IsComplete">Whether the job has declared every shard fully loaded.</param>
 internal sealed record UnfinishedJobMarker(string Job, string Description, string? SuspendedAt, bool IsComplete = false);

@@ -124,7 +124,10 @@ internal sealed class AccessControl
         _defaultChanged?.Invoke(Default);
     }
 
-    /// <summary>Sets an ACL user's passwords to those read from the user's password file, which from now on determines them. Returns whether any earlier password was removed.</summary>
+    /// <summary>
+    /// Sets an ACL user's passwords to those read from the user's password file, which from now on determines them. Returns whether any earlier password was
+    /// removed.
+    /// </summary>
     public bool SetFromFile(string name, SecretPair passwords)
     {
         Files.Set(name, passwords);

@@ -79,7 +79,8 @@ internal static class AclReplies
 
         AclUser user = access.Find(name)?.Clone() ?? access.Create(name);
 
-        // If a deleted user that has a password file is created again, start with the passwords from that file. Otherwise any ACL SETUSER rule would look like a forbidden password change.
+        // If a deleted user that has a password file is created again, start with the passwords from that file. Otherwise any ACL SETUSER rule would look like
+        // a forbidden password change.
         access.Files.ApplyTo(user);
         List<string> rules = [];
         for (int i = 3; i < request.Count; i++)

@@ -85,7 +85,9 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     /// <summary>The name that stands for a user's passwords in the fingerprint message that a node sends before it forwards a password change.</summary>
     internal static string SubjectOf(string user) => $"user:{user}";
 
-    /// <summary>Returns the name by which nodes identify a CONFIG password parameter when they exchange password fingerprints; null if the parameter is not a password.</summary>
+    /// <summary>
+    /// Returns the name by which nodes identify a CONFIG password parameter when they exchange password fingerprints; null if the parameter is not a password.
+    /// </summary>
     internal static string? SubjectOf(ConfigParameter? parameter) =>
         parameter == Setting.RequirePass ? DefaultUser : parameter == Setting.MasterPassword ? parameter.Name : null;
 
@@ -93,15 +95,24 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
 
     internal bool IsFromFile(ConfigParameter? parameter) => SubjectOf(parameter) is { } subject && _marks.GetValueOrDefault(subject) == FileMark;
 
-    /// <summary>Returns the requests that forward a change to another node. A password change is preceded by a request that carries the fingerprint of this node's configured password, unless no configured passwords have been recorded.</summary>
+    /// <summary>
+    /// Returns the requests that forward a change to another node. A password change is preceded by a request that carries the fingerprint of this node's
+    /// configured password, unless no configured passwords have been recorded.
+    /// </summary>
     internal byte[][][] Label(string? subject, byte[][] request) => subject is null || _marks.Count == 0
         ? [request]
         : [[[.. "ACL"u8], [.. "DELUSER"u8], AclText.Bytes($"{LabelWord} {subject} {_marks.GetValueOrDefault(subject)}")], request];
 
-    /// <summary>Parses and stores the fingerprint of another node's configured password. That node sends the fingerprint as the user name of an ACL DELUSER, just before it forwards a password change.</summary>
+    /// <summary>
+    /// Parses and stores the fingerprint of another node's configured password. That node sends the fingerprint as the user name of an ACL DELUSER, just before
+    /// it forwards a password change.
+    /// </summary>
     internal void ReadLabel(string name) => _label = name.Split(' ') is [LabelWord, var subject, var mark] ? (subject, mark) : null;
 
-    /// <summary>Whether this node ignores a password sent by another node and keeps its own configured password. Also clears the fingerprint of the sender's configured password, which arrived just before and is used for this decision.</summary>
+    /// <summary>
+    /// Whether this node ignores a password sent by another node and keeps its own configured password. Also clears the fingerprint of the sender's configured
+    /// password, which arrived just before and is used for this decision.
+    /// </summary>
     internal bool Overrules(string subject)
     {
         string own = _marks.GetValueOrDefault(subject, "");

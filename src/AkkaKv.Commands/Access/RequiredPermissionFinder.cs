@@ -10,7 +10,9 @@ internal sealed class RequiredPermissionFinder
     private readonly List<(int Position, KeySpec Spec)> _found = [];
     private readonly List<(int Position, KeyPermissions Permissions)> _keys = [];
 
-    /// <summary>Returns the argument position of each key in a request, with the ACL permissions needed for that key. The next call reuses the returned list.</summary>
+    /// <summary>
+    /// Returns the argument position of each key in a request, with the ACL permissions needed for that key. The next call reuses the returned list.
+    /// </summary>
     public List<(int Position, KeyPermissions Permissions)> KeysOf(CommandRow row, in Arguments request)
     {
         _found.Clear();

@@ -26,7 +26,10 @@ internal static class SelectorDescription
     /// <summary>Formats a selector's channel patterns as ACL rules.</summary>
     public static string Channels(AclSelector selector) => selector.AllChannels ? "&*" : string.Join(' ', selector.Channels.Select(Channel));
 
-    /// <summary>Formats an ACL selector's command rules. Rules that name unimplemented commands are output as the user gave them, because they cannot be recomputed and their order matters to a server that has those commands. The same goes for rules that name module commands, for which Redis 7.0 has no categories.</summary>
+    /// <summary>
+    /// Formats an ACL selector's command rules. Rules that name unimplemented commands are output as the user gave them, because they cannot be recomputed and
+    /// their order matters to a server that has those commands. The same goes for rules that name module commands, for which Redis 7.0 has no categories.
+    /// </summary>
     public static string Commands(AclSelector selector, AclRuleFormat form)
     {
         if (form != AclRuleFormat.Given && !selector.Given.NamesNonCoreCommands)
@@ -63,7 +66,8 @@ internal static class SelectorDescription
 
         foreach (CommandRow row in selector.Table.RowsAndSubcommands)
         {
-            // Write command names in lower case, like the ACL rules that are stored as the user gave them. Computed and stored rules must both produce the same text after being parsed again.
+            // Write command names in lower case, like the ACL rules that are stored as the user gave them. Computed and stored rules must both produce the same
+            // text after being parsed again.
             string name = row.FullName.ToLowerInvariant();
             bool isAllowed = wanted.Contains(row);
             if (isAllowed != reached.Contains(row))
@@ -82,12 +86,18 @@ internal static class SelectorDescription
         return rules.ToString();
     }
 
-    /// <summary>Whether a command is unknown to Redis 7.0, and so is ignored when choosing the ACL categories that describe a user. Module commands always count as unknown, because their version numbers are not Redis versions.</summary>
+    /// <summary>
+    /// Whether a command is unknown to Redis 7.0, and so is ignored when choosing the ACL categories that describe a user. Module commands always count as
+    /// unknown, because their version numbers are not Redis versions.
+    /// </summary>
     private static bool IsNewerThanRedis70(CommandRow row) => row.Module is not null || Version.Parse(row.Since) >= FirstLater;
 
     private static string Channel(byte[] pattern) => "&" + AclText.Of(pattern);
 
-    /// <summary>Finds the ACL category that best fits the commands whose rules are still to be written: the one with the fewest other commands, and on a tie the one that covers the most.</summary>
+    /// <summary>
+    /// Finds the ACL category that best fits the commands whose rules are still to be written: the one with the fewest other commands, and on a tie the one
+    /// that covers the most.
+    /// </summary>
     private static bool TryFindBest(
         CommandTable table, AllowedCommands left, bool additive, HashSet<AclCategories> used, out (AclCategories Category, string Name) best)
     {

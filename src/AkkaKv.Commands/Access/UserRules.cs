@@ -42,7 +42,9 @@ internal static class UserRules
                 .Concat(selectors));
     }
 
-    /// <summary>Lists the user's flags as ACL rules, such as "on" and "nopass". In Redis 8's format the list always includes sanitize-payload or skip-sanitize-payload.</summary>
+    /// <summary>
+    /// Lists the user's flags as ACL rules, such as "on" and "nopass". In Redis 8's format the list always includes sanitize-payload or skip-sanitize-payload.
+    /// </summary>
     public static IEnumerable<string> Flags(AclUser user, bool asRedis8)
     {
         yield return user.IsEnabled ? "on" : "off";

@@ -17,7 +17,9 @@ public sealed class PubSubHub
     private readonly OutputBuffer _held = new();
     private ClientSession? _replying;
 
-    /// <param name="isSilent">Returns true for a key whose keyspace notifications this node must not publish, because another shard owns the key and publishes them.</param>
+    /// <param name="isSilent">
+    /// Returns true for a key whose keyspace notifications this node must not publish, because another shard owns the key and publishes them.
+    /// </param>
     internal PubSubHub(Func<ReadOnlySpan<byte>, bool> isSilent) => _isSilent = isSilent;
 
     /// <summary>The channels that have subscribers.</summary>
@@ -117,7 +119,9 @@ public sealed class PubSubHub
         }
     }
 
-    /// <summary>Whether hash field notifications are enabled and anyone is subscribed. If not, callers need not collect field names for <see cref="PublishFieldEvent"/>.</summary>
+    /// <summary>
+    /// Whether hash field notifications are enabled and anyone is subscribed. If not, callers need not collect field names for <see cref="PublishFieldEvent"/>.
+    /// </summary>
     internal bool WantsFieldEvents(KeyspaceEvents configured) =>
         (configured & KeyspaceEvents.FieldChannels) != 0 && (configured & KeyspaceEvents.Hash) != 0 && (_channels.Count > 0 || _patterns.Count > 0);
 

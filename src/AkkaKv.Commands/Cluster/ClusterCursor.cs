@@ -29,7 +29,10 @@ internal readonly record struct ClusterCursor(int Slot, long MapVersion = 0, int
     public static uint TableOf(string shardName, ulong hashSeed) =>
         BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{hashSeed} {shardName}")))) >> 8;
 
-    /// <summary>Parses a CLUSTERSCAN cursor. If the text before the hash tag is not in AkkaKv's format, as in Valkey's <c>0-{tag}-0</c>, the scan restarts at the tag's slot.</summary>
+    /// <summary>
+    /// Parses a CLUSTERSCAN cursor. If the text before the hash tag is not in AkkaKv's format, as in Valkey's <c>0-{tag}-0</c>, the scan restarts at the tag's
+    /// slot.
+    /// </summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out ClusterCursor cursor)
     {
         cursor = default;
@@ -53,7 +56,10 @@ internal readonly record struct ClusterCursor(int Slot, long MapVersion = 0, int
         return true;
     }
 
-    /// <summary>Returns the cursor from which the shard that owns <see cref="Slot"/> continues CLUSTERSCAN. The scan of that shard restarts if the cursor belongs to a different hash table, or if the shard acquired the slot after its scan began.</summary>
+    /// <summary>
+    /// Returns the cursor from which the shard that owns <see cref="Slot"/> continues CLUSTERSCAN. The scan of that shard restarts if the cursor belongs to a
+    /// different hash table, or if the shard acquired the slot after its scan began.
+    /// </summary>
     public ClusterCursor Resume(SlotMap map, uint table)
     {
         if (Position != 0 && Table == table && MapVersion <= map.Version && map.SinceOf(Slot) <= MapVersion)

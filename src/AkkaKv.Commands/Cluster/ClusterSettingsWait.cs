@@ -6,7 +6,11 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>Makes a newly started data node wait for the cluster-wide users and settings, which were set through a router and may be missing from its own files. While waiting, the node serves no data or Pub/Sub messages, and clients cannot grant themselves permissions. Any master that owns slots can supply the users and settings.</summary>
+/// <summary>
+/// Makes a newly started data node wait for the cluster-wide users and settings, which were set through a router and may be missing from its own files. While
+/// waiting, the node serves no data or Pub/Sub messages, and clients cannot grant themselves permissions. Any master that owns slots can supply the users and
+/// settings.
+/// </summary>
 /// <remarks>
 /// A master that owns hash slots does not wait for the cluster's settings, because it may be the only such master. Times in this class are monotonic
 /// milliseconds, except those named <c>nowMs</c>.
@@ -19,10 +23,16 @@ public sealed class ClusterSettingsWait : ISessionHost
     /// </summary>
     private const long StreamMs = 3_000;
 
-    /// <summary>How long a master that has begun serving without the cluster's settings keeps requesting them. It may lack them because it replaces a lost shard, or has lost them in a restart.</summary>
+    /// <summary>
+    /// How long a master that has begun serving without the cluster's settings keeps requesting them. It may lack them because it replaces a lost shard, or has
+    /// lost them in a restart.
+    /// </summary>
     private const long AskOnMs = 5_000;
 
-    /// <summary>How long a master keeps requesting the cluster's settings if other shards own slots. The time is long because a node that was killed can reach those shards only after rejoining the cluster, which can be slow.</summary>
+    /// <summary>
+    /// How long a master keeps requesting the cluster's settings if other shards own slots. The time is long because a node that was killed can reach those
+    /// shards only after rejoining the cluster, which can be slow.
+    /// </summary>
     private const long AskOthersMs = 300_000;
 
     private bool _isReceived;
@@ -44,7 +54,10 @@ public sealed class ClusterSettingsWait : ISessionHost
         !engine.Replication.IsReplica && engine.Server.Loading is null && engine.Cluster is { View.Map: { } map } cluster
             && map.RangesOf(cluster.ShardName).Count > 0;
 
-    /// <summary>Checks whether a newly started node may stop waiting for the cluster's users and settings; call it several times a second. Returns whether the node should keep requesting them.</summary>
+    /// <summary>
+    /// Checks whether a newly started node may stop waiting for the cluster's users and settings; call it several times a second. Returns whether the node
+    /// should keep requesting them.
+    /// </summary>
     public bool Poll(CommandEngine engine, long now)
     {
         _wasOpen ??= engine.Access.Default.IsOpen;
@@ -61,7 +74,10 @@ public sealed class ClusterSettingsWait : ISessionHost
         return !_isReceived && !(now - _overSince >= (hasOthers ? AskOthersMs : AskOnMs));
     }
 
-    /// <summary>Applies the cluster's users and settings, which a master has sent as a list of commands. Values that this node already got through its replication stream are at least as new, and are kept.</summary>
+    /// <summary>
+    /// Applies the cluster's users and settings, which a master has sent as a list of commands. Values that this node already got through its replication
+    /// stream are at least as new, and are kept.
+    /// </summary>
     public void Receive(CommandEngine engine, IReadOnlyList<byte[][]> requests, long nowMs)
     {
         if (_isReceived)
@@ -101,7 +117,8 @@ public sealed class ClusterSettingsWait : ISessionHost
             return false;
         }
 
-        // Allow reads while the node has not yet learned about its cluster. Its data, users and settings then all come from its own files, so an operator may read that data.
+        // Allow reads while the node has not yet learned about its cluster. Its data, users and settings then all come from its own files, so an operator may
+        // read that data.
         return (flags & (CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.PubSub | CommandFlags.RunsScript)) != 0
             || ((flags & CommandFlags.ReadOnly) != 0 && (engine.Cluster!.IsKnown || (engine.Replication.IsReplica && engine.Replication.IsMasterLinkUp)))
             || (row.FullName is "acl|setuser" or "acl|deluser" or "config|set" or "monitor"
@@ -118,7 +135,10 @@ public sealed class ClusterSettingsWait : ISessionHost
         // Does nothing, because the internal session has no connection.
     }
 
-    /// <summary>Stops waiting for the cluster's users and settings. If the cluster turns out to require a password, closes the connections that were admitted without one.</summary>
+    /// <summary>
+    /// Stops waiting for the cluster's users and settings. If the cluster turns out to require a password, closes the connections that were admitted without
+    /// one.
+    /// </summary>
     private void End(CommandEngine engine)
     {
         IsOn = false;

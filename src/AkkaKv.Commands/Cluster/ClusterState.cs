@@ -28,7 +28,9 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>The known state of all shards. It is not reported to clients until it is complete.</summary>
     public ClusterView View { get; private set; } = ClusterView.Unknown;
 
-    /// <summary>Tracks whether this node is still waiting to fetch the cluster's ACL users and settings; null if there is no other node to fetch them from.</summary>
+    /// <summary>
+    /// Tracks whether this node is still waiting to fetch the cluster's ACL users and settings; null if there is no other node to fetch them from.
+    /// </summary>
     public ClusterSettingsWait? SettingsWait { get; init; }
 
     /// <summary>The version of the slot map that the host has on disk; null if it does not persist the map.</summary>
@@ -58,7 +60,10 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>This master's outgoing slot move; null if there is none.</summary>
     public SlotMove? OwnMove { get; private set; }
 
-    /// <summary>Whether requests for the hash slots of this master's outgoing move (<see cref="OwnMove"/>) are being delayed, because the target shard is catching up or may already own the slots.</summary>
+    /// <summary>
+    /// Whether requests for the hash slots of this master's outgoing move (<see cref="OwnMove"/>) are being delayed, because the target shard is catching up or
+    /// may already own the slots.
+    /// </summary>
     public bool IsHolding { get; private set; }
 
     /// <summary>The incoming slot import; null if there is none.</summary>
@@ -137,7 +142,10 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>Whether the slot belongs to this node's shard.</summary>
     public bool Owns(int slot) => _rights.Owns(slot);
 
-    /// <summary>Whether any hash slot may be so newly assigned that its previous owner could still serve it; see <see cref="IsAwaited"/>. Usually false, which lets callers skip reading the clock.</summary>
+    /// <summary>
+    /// Whether any hash slot may be so newly assigned that its previous owner could still serve it; see <see cref="IsAwaited"/>. Usually false, which lets
+    /// callers skip reading the clock.
+    /// </summary>
     public bool MayAwaitAny => _rights.MayAwaitAny;
 
     /// <summary>Whether the hash slot was assigned to this node's shard so recently that its previous owner may still be serving it.</summary>

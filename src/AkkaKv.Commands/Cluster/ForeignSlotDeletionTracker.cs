@@ -2,7 +2,11 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>Tracks which hash slots this node may delete its keys from, because another shard owns the slot and provably has the keys. The only proofs are a slot move that this node saw both in progress and finished, or an instruction from the source of a move into this node. A slot map that merely names another owner proves nothing: the keys may come from a backup, and the map from sentinels that lost their state.</summary>
+/// <summary>
+/// Tracks which hash slots this node may delete its keys from, because another shard owns the slot and provably has the keys. The only proofs are a slot move
+/// that this node saw both in progress and finished, or an instruction from the source of a move into this node. A slot map that merely names another owner
+/// proves nothing: the keys may come from a backup, and the map from sentinels that lost their state.
+/// </summary>
 internal sealed class ForeignSlotDeletionTracker
 {
     private readonly SlotKeyOrigin[] _origins = new SlotKeyOrigin[KeySlot.Count];
@@ -25,7 +29,10 @@ internal sealed class ForeignSlotDeletionTracker
     /// <summary>Whether the keys of a slot may exist nowhere else.</summary>
     public bool MayBeOnlyCopy(int slot) => _origins[slot] == SlotKeyOrigin.Unknown;
 
-    /// <summary>Updates, from a new slot map, the set of other shards' hash slots whose keys this node may delete. If the map's version is not newer than the previous map's, the node forgets all it knew about which keys other shards safely have.</summary>
+    /// <summary>
+    /// Updates, from a new slot map, the set of other shards' hash slots whose keys this node may delete. If the map's version is not newer than the previous
+    /// map's, the node forgets all it knew about which keys other shards safely have.
+    /// </summary>
     /// <param name="shard">The name of this node's shard.</param>
     /// <param name="before">The last slot map that this process knew; null if it knew none.</param>
     /// <param name="after">The new slot map.</param>

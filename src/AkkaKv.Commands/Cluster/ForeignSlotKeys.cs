@@ -28,7 +28,10 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
     /// <summary>Whether obsolete keys of other shards' slots are still being removed.</summary>
     public bool IsRemoving => _isRemoving;
 
-    /// <summary>The hash slots that other shards own but for which this node has stray keys: keys that are not being imported, and that the slot's owner is not known to have.</summary>
+    /// <summary>
+    /// The hash slots that other shards own but for which this node has stray keys: keys that are not being imported, and that the slot's owner is not known to
+    /// have.
+    /// </summary>
     public IEnumerable<int> StraySlots => MayHaveAny && engine.Cluster is { View.Map: { } map } cluster
         ? Enumerable.Range(0, KeySlot.Count)
             .Where(slot => !cluster.Owns(slot) && !Proofs.AllowsRemoval(slot) && CountOf(slot) > 0 && map.MoveOf(slot)?.To != cluster.ShardName)

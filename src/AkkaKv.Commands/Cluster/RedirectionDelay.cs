@@ -26,7 +26,10 @@ internal sealed class RedirectionDelay(CommandEngine engine)
     /// </summary>
     public bool Holds(ReadOnlySpan<byte> error) => _isHolding && SlotOwnershipCheck.IsRedirection(error);
 
-    /// <summary>Rechecks whether requests that would get a cluster redirection must wait. Called periodically and after a change of role or cluster state. Once they need not wait, <see cref="BlockedSessions.ResumeReady"/> resumes them.</summary>
+    /// <summary>
+    /// Rechecks whether requests that would get a cluster redirection must wait. Called periodically and after a change of role or cluster state. Once they
+    /// need not wait, <see cref="BlockedSessions.ResumeReady"/> resumes them.
+    /// </summary>
     public void Update(long nowMs)
     {
         bool isUnsettled = engine.Cluster is { Bootstrap: null, ShardName.Length: > 0 } cluster

@@ -11,7 +11,9 @@ internal sealed class SlotImportCoordinator(CommandEngine engine)
 
     private long _lastIdOfFormerRole;
 
-    /// <summary>Records that this node has switched between master and replica. Connections opened before the switch may no longer start a slot import.</summary>
+    /// <summary>
+    /// Records that this node has switched between master and replica. Connections opened before the switch may no longer start a slot import.
+    /// </summary>
     public void RoleChanged() => _lastIdOfFormerRole = engine.Sessions.LastId;
 
     /// <summary>Starts an import on this connection. Returns an error if it cannot start yet, or null.</summary>
@@ -23,13 +25,15 @@ internal sealed class SlotImportCoordinator(CommandEngine engine)
             return "TRYAGAIN This node has not heard yet that slots come to it";
         }
 
-        // Refuse connections that were opened before this node's last role change. The source master may since have delivered the keys on another connection, and the role change made this node forget that import, so restarting the import would delete those keys.
+        // Refuse connections that were opened before this node's last role change. The source master may since have delivered the keys on another connection,
+        // and the role change made this node forget that import, so restarting the import would delete those keys.
         if (session.Id <= _lastIdOfFormerRole)
         {
             return "ERR This node has changed its role since the connection was made";
         }
 
-        // Refuse at once a slot move that has already exceeded the current maxmemory. A source master running an earlier release retries after an error, and each attempt would fill this node's memory again.
+        // Refuse at once a slot move that has already exceeded the current maxmemory. A source master running an earlier release retries after an error, and
+        // each attempt would fill this node's memory again.
         if (_tooLarge is { } failed && failed.Import.Move == move && failed.MaxMemory == engine.Settings.MaxMemory)
         {
             return failed.Import.Failure;
@@ -117,7 +121,10 @@ internal sealed class SlotImportCoordinator(CommandEngine engine)
         return true;
     }
 
-    /// <summary>Marks the running slot import, if any, as broken. Called when a command such as FLUSHALL has removed a database's keys wholesale, which may include imported ones.</summary>
+    /// <summary>
+    /// Marks the running slot import, if any, as broken. Called when a command such as FLUSHALL has removed a database's keys wholesale, which may include
+    /// imported ones.
+    /// </summary>
     public void KeysRemoved()
     {
         if (engine.Cluster?.Import is { } import)
@@ -136,7 +143,8 @@ internal sealed class SlotImportCoordinator(CommandEngine engine)
 
         engine.Cluster.SetImport(null);
 
-        // Make further commands on the slot import's connection fail. If it became an ordinary client, writes still in flight could arrive after another attempt has imported the slots, and be applied twice.
+        // Make further commands on the slot import's connection fail. If it became an ordinary client, writes still in flight could arrive after another
+        // attempt has imported the slots, and be applied twice.
         import.Failure ??= "ERR The import of these slots has ended";
     }
 

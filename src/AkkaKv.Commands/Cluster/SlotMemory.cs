@@ -14,7 +14,10 @@ internal sealed class SlotMemory(CommandEngine engine)
     private SlotLoadSurvey? _survey;
     private (long[] Bytes, long AtMs)? _result;
 
-    /// <summary>The memory used by each hash slot's keys, in bytes. Returns null if it is still being measured; the caller must then block the request as <see cref="Sessions.BlockedBySlotMove"/> and run it again later.</summary>
+    /// <summary>
+    /// The memory used by each hash slot's keys, in bytes. Returns null if it is still being measured; the caller must then block the request as
+    /// <see cref="Sessions.BlockedBySlotMove"/> and run it again later.
+    /// </summary>
     public long[]? Find(long nowMs, bool mayWait)
     {
         bool isSmall = Enumerable.Range(0, engine.Store.DatabaseCount).Sum(index => engine.Store[index].Count) <= KeysAtOnceMax;

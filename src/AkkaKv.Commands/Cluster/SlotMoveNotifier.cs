@@ -16,7 +16,10 @@ public sealed class SlotMoveNotifier(ServerSettings settings)
     /// <summary>The first sequence number of failover notices. Slot moves use lower numbers.</summary>
     private const long FailoverNumberBase = 1L << 40;
 
-    /// <summary>The minimum time between slot move notifications to clients. Client libraries refresh the whole topology on each one, so slots that are moved one by one, as redis-cli does, are reported in batches.</summary>
+    /// <summary>
+    /// The minimum time between slot move notifications to clients. Client libraries refresh the whole topology on each one, so slots that are moved one by
+    /// one, as redis-cli does, are reported in batches.
+    /// </summary>
     private const long PauseMs = 1_000;
 
     private readonly HashSet<ClientSession> _listeners = [];
@@ -56,7 +59,8 @@ public sealed class SlotMoveNotifier(ServerSettings settings)
         if (view.Find(cluster.ShardName) is { } own && before.Find(cluster.ShardName)?.Master.Id == cluster.Self.Id && own.Master.Id != cluster.Self.Id
             && map.RangesOf(own.Name) is { Count: > 0 } all)
         {
-            // Derive the notification's sequence number from the shard's epoch, because a failover does not change the slot map's version, and clients ignore a number that they have already seen.
+            // Derive the notification's sequence number from the shard's epoch, because a failover does not change the slot map's version, and clients ignore a
+            // number that they have already seen.
             NotifyMoved(cluster, FailoverNumberBase + (own.Epoch * KeySlot.Count) + map.IndexOf(own.Name), [(own.Master, all)]);
         }
     }
@@ -108,7 +112,10 @@ public sealed class SlotMoveNotifier(ServerSettings settings)
         }
     }
 
-    /// <summary>The sequence number of a slot move notification. It includes the first moved slot, because clients ignore a number that they have already seen, and two masters can report different moves under the same slot map version.</summary>
+    /// <summary>
+    /// The sequence number of a slot move notification. It includes the first moved slot, because clients ignore a number that they have already seen, and two
+    /// masters can report different moves under the same slot map version.
+    /// </summary>
     private static long NumberOf(SlotMap map, IReadOnlyList<SlotRange> slots) => (map.Version * KeySlot.Count) + slots[0].First;
 
     private bool IsDue(long nowMs) => nowMs - _reportedAtMs >= PauseMs;
@@ -128,7 +135,9 @@ public sealed class SlotMoveNotifier(ServerSettings settings)
         }
     });
 
-    /// <summary>Formats a node's address as host:port. As in MOVED, an IPv6 address gets no brackets, because client libraries would take them as part of the host.</summary>
+    /// <summary>
+    /// Formats a node's address as host:port. As in MOVED, an IPv6 address gets no brackets, because client libraries would take them as part of the host.
+    /// </summary>
     private string EndpointOf(ShardNode node, ClusterView view)
     {
         string? host = view.Shards.FirstOrDefault(shard => shard.Has(node.Host, node.Port)) is { } own ? settings.PreferredEndpoint.HostOf(own, node) : null;

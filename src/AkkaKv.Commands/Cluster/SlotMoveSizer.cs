@@ -10,7 +10,9 @@ public sealed class SlotMoveSizer(Store store, SlotMove move)
 {
     private readonly SlotLoadSurvey _survey = new(store);
 
-    /// <summary>Measures the memory of a few more keys. Once all keys are measured, returns the total bytes in the slots to be moved; until then, null.</summary>
+    /// <summary>
+    /// Measures the memory of a few more keys. Once all keys are measured, returns the total bytes in the slots to be moved; until then, null.
+    /// </summary>
     public long? Continue()
     {
         _survey.MeasureSome();

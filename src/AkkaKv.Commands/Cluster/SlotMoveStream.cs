@@ -69,7 +69,10 @@ public sealed class SlotMoveStream
         _length += bytes.Length;
     }
 
-    /// <summary>Passes on to the slot move's target those buffered writes that affect the moving keys. The buffer must hold complete commands that this node has executed.</summary>
+    /// <summary>
+    /// Passes on to the slot move's target those buffered writes that affect the moving keys. The buffer must hold complete commands that this node has
+    /// executed.
+    /// </summary>
     public void EndOfCommand()
     {
         if (_length == 0)
@@ -96,7 +99,8 @@ public sealed class SlotMoveStream
             MovingKeyOverlap concern = Follow(_batch[i]);
             if (concern != MovingKeyOverlap.None && isPartly)
             {
-                // Send the keys' current values instead of the command. The values already include the effects of the whole batch, so sending any of its commands too would apply that command twice.
+                // Send the keys' current values instead of the command. The values already include the effects of the whole batch, so sending any of its
+                // commands too would apply that command twice.
                 SendValues(_batch[i]);
             }
             else if (concern != MovingKeyOverlap.None)
@@ -134,7 +138,8 @@ public sealed class SlotMoveStream
             return MovingKeyOverlap.None;
         }
 
-        // Do not forward search commands to the slot move's target. Index definitions are sent separately, in full, and FT.DROPINDEX DD propagates each key's deletion as a command of its own.
+        // Do not forward search commands to the slot move's target. Index definitions are sent separately, in full, and FT.DROPINDEX DD propagates each key's
+        // deletion as a command of its own.
         if (row.Module == BuiltInModule.Search)
         {
             return MovingKeyOverlap.None;

@@ -55,7 +55,10 @@ internal sealed class SlotMoveWriteTagger(CommandEngine engine)
         }
     }
 
-    /// <summary>Clears the flag that says the next write belongs to a slot move, if the closing connection had set the flag. The next replication connection may come from a different master.</summary>
+    /// <summary>
+    /// Clears the flag that says the next write belongs to a slot move, if the closing connection had set the flag. The next replication connection may come
+    /// from a different master.
+    /// </summary>
     public void Disconnected(ClientSession session)
     {
         if (_markedBy == session)

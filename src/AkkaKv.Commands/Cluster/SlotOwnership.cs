@@ -60,7 +60,10 @@ public sealed class SlotOwnership
         return true;
     }
 
-    /// <summary>Picks hash slots to move that together carry about the given fraction of the shard's measured load. Returns an empty list if no choice would improve the balance, and null if the load is still being measured.</summary>
+    /// <summary>
+    /// Picks hash slots to move that together carry about the given fraction of the shard's measured load. Returns an empty list if no choice would improve the
+    /// balance, and null if the load is still being measured.
+    /// </summary>
     public IReadOnlyList<SlotRange>? Choose(double fraction, LoadWeights weights)
     {
         if (_engine.Cluster?.Survey is not { IsComplete: true } survey)
@@ -99,7 +102,8 @@ public sealed class SlotOwnership
             Imports.End();
         }
 
-        // Track which keys in other shards' hash slots are safe to delete, but not while data is loading: those keys are not in the store yet, and their origin is unknown.
+        // Track which keys in other shards' hash slots are safe to delete, but not while data is loading: those keys are not in the store yet, and their origin
+        // is unknown.
         ForeignSlotKeys foreign = _engine.ForeignKeys;
         if (view.Map is { } map && _engine.Server.Loading is null)
         {
@@ -147,8 +151,13 @@ public sealed class SlotOwnership
         Decided(nowMs);
     }
 
-    /// <summary>Tries to take this node out of its shard, after which its data is set aside and it refuses slot imports. Normally allowed only if the shard owns no hash slots and none are moving to it; if the node knows no slot map, it must have no keys.</summary>
-    /// <param name="isWanted">Whether a replica may leave even though its shard owns hash slots, because an operator asked for it or enough other nodes have the data.</param>
+    /// <summary>
+    /// Tries to take this node out of its shard, after which its data is set aside and it refuses slot imports. Normally allowed only if the shard owns no hash
+    /// slots and none are moving to it; if the node knows no slot map, it must have no keys.
+    /// </summary>
+    /// <param name="isWanted">
+    /// Whether a replica may leave even though its shard owns hash slots, because an operator asked for it or enough other nodes have the data.
+    /// </param>
     public bool TryGiveUpAssignment(bool isWanted)
     {
         if ((isWanted && _engine.Replication.IsReplica) || !HasNeededData())
@@ -169,7 +178,9 @@ public sealed class SlotOwnership
         ? cluster.Import is not null || map.RangesOf(cluster.ShardName).Count > 0 || map.Moves.Any(move => move.To == cluster.ShardName)
         : Enumerable.Range(0, _engine.Store.DatabaseCount).Any(index => _engine.Store[index].Count > 0);
 
-    /// <summary>Starts importing the keys of a slot move over the given connection. Returns null on success, or an error if the import cannot start yet.</summary>
+    /// <summary>
+    /// Starts importing the keys of a slot move over the given connection. Returns null on success, or an error if the import cannot start yet.
+    /// </summary>
     internal string? BeginImport(ClientSession session, string moveId) =>
         _isGivenUp ? "TRYAGAIN This node is about to belong to no shard" : Imports.Begin(session, moveId);
 
@@ -205,7 +216,8 @@ public sealed class SlotOwnership
             return;
         }
 
-        // This node is now a replica, so end its slot import. The source shard restarts the move with this shard's next master, and this node then receives the keys by replication.
+        // This node is now a replica, so end its slot import. The source shard restarts the move with this shard's next master, and this node then receives the
+        // keys by replication.
         Imports.End();
         foreach (int slot in map.Moves.Where(move => move.To == cluster.ShardName).SelectMany(ForeignSlotDeletionTracker.SlotsOf))
         {

@@ -42,7 +42,10 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
     public static bool IsRedirection(ReadOnlySpan<byte> error) =>
         error.StartsWith("MOVED "u8) || error.StartsWith("CLUSTERDOWN "u8) || error.StartsWith("CROSSSLOT "u8) || error.StartsWith("TRYAGAIN "u8);
 
-    /// <summary>Returns the cluster error for a request, such as MOVED or CROSSSLOT; empty if this node serves the request. For a script or a transaction, <paramref name="flags"/> includes the flags of its contents.</summary>
+    /// <summary>
+    /// Returns the cluster error for a request, such as MOVED or CROSSSLOT; empty if this node serves the request. For a script or a transaction,
+    /// <paramref name="flags"/> includes the flags of its contents.
+    /// </summary>
     public ReadOnlySpan<byte> Check(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request, CommandFlags flags)
     {
         if ((row.Keys.Count == 0 && row != engine.ExecRow) || IsCheckedAtExec(session, row))
@@ -163,7 +166,8 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             return "ERR Script attempted to access a non local key in a cluster node"u8;
         }
 
-        // A script from a router's client must stay in one hash slot. That client does not know which slots share a node, so a multi-slot script would break as soon as a slot moved.
+        // A script from a router's client must stay in one hash slot. That client does not know which slots share a node, so a multi-slot script would break as
+        // soon as a slot moved.
         bool mayChangeSlot = !caller.IsRouted && (flags & (ScriptFlags.Compatibility | ScriptFlags.AllowCrossSlotKeys)) != 0;
         if (slots.AreDifferent || (slot >= 0 && slot != slots.First && !mayChangeSlot))
         {
@@ -196,7 +200,8 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             return "ERR Script attempted to access the whole keyspace, but runs on one of several shards; send this command outside of a script"u8;
         }
 
-        // Refuse a script's FLUSHALL, FLUSHDB or SWAPDB while any hash slot is being handed over. A script whose declared keys are in another slot did not have to wait for that handover before it started.
+        // Refuse a script's FLUSHALL, FLUSHDB or SWAPDB while any hash slot is being handed over. A script whose declared keys are in another slot did not have
+        // to wait for that handover before it started.
         return cluster.HoldsAny && row.Has(CommandFlags.Write) && !engine.Replication.IsReplica
             ? "ERR Script attempted to change all keys while a slot is changing its shard"u8
             : default;
@@ -207,7 +212,10 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
 
     private bool IsAwaited(ClusterState cluster, int slot) => cluster.MayAwaitAny && cluster.IsAwaited(slot, engine.Server.TimestampNanoseconds / 1_000_000);
 
-    /// <summary>Whether the hash slot check of a queued command is deferred until EXEC. This applies to routers: they resend the whole transaction if its slots have moved, so they must be redirected only at EXEC.</summary>
+    /// <summary>
+    /// Whether the hash slot check of a queued command is deferred until EXEC. This applies to routers: they resend the whole transaction if its slots have
+    /// moved, so they must be redirected only at EXEC.
+    /// </summary>
     private bool IsCheckedAtExec(ClientSession session, CommandRow row) =>
         session is { IsRouted: true, Transaction: not null } && row != engine.ExecRow && !row.Has(CommandFlags.NeverQueued);
 
@@ -259,7 +267,10 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
         }
     }
 
-    /// <summary>Builds the MOVED error that names the master of a hash slot. If the slot belongs to this replica's own shard, it names the master that it replicates from, even if the cluster view differs.</summary>
+    /// <summary>
+    /// Builds the MOVED error that names the master of a hash slot. If the slot belongs to this replica's own shard, it names the master that it replicates
+    /// from, even if the cluster view differs.
+    /// </summary>
     private byte[] Moved(ClusterState cluster, int slot)
     {
         Shard owner = cluster.View.Find(cluster.View.Map!.OwnerOf(slot)!)!;

@@ -14,7 +14,10 @@ internal sealed class SlotUsage(CommandEngine engine)
     /// <summary>A hash slot's usage counters, accumulated since this shard got the slot or since CONFIG RESETSTAT.</summary>
     public SlotUsageCounters Of(int slot) => _counters?[slot] ?? default;
 
-    /// <summary>Adds an executed command to its hash slot's statistics. Commands in a transaction count individually; a script counts once, for the slot of its declared keys.</summary>
+    /// <summary>
+    /// Adds an executed command to its hash slot's statistics. Commands in a transaction count individually; a script counts once, for the slot of its declared
+    /// keys.
+    /// </summary>
     public void Count(CommandContext context, CommandRow row, in Arguments request, long nanoseconds, long replyBytes)
     {
         if (row.Keys.Count == 0 || context.IsInScript || engine.Cluster is not { } cluster)

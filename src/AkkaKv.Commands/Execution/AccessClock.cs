@@ -11,6 +11,9 @@ public static class AccessClock
     /// <summary>The value of the access clock at <paramref name="nowMs"/>.</summary>
     public static uint At(long nowMs) => (uint)(nowMs / 1000) & Mask;
 
-    /// <summary>A key's idle time: the seconds from its access clock value <paramref name="clock"/> to <paramref name="nowMs"/>. Correct only for times shorter than the access clock's wrap-around period.</summary>
+    /// <summary>
+    /// A key's idle time: the seconds from its access clock value <paramref name="clock"/> to <paramref name="nowMs"/>. Correct only for times shorter than the
+    /// access clock's wrap-around period.
+    /// </summary>
     public static long IdleSeconds(uint clock, long nowMs) => (At(nowMs) - clock) & Mask;
 }

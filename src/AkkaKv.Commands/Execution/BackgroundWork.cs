@@ -20,7 +20,8 @@ internal sealed class BackgroundWork(CommandEngine engine)
     private const int ShareMin = 50;
     private const int SharePerEffort = 3;
 
-    // When the removal of expired keys falls behind, each delay of this many milliseconds adds one percentage point to background work's share of the time, so that expired keys do not pile up.
+    // When the removal of expired keys falls behind, each delay of this many milliseconds adds one percentage point to background work's share of the time, so
+    // that expired keys do not pile up.
     private const int MsLatePerShare = 20;
     private const int ShareForLatenessMax = 25;
     private const int ShareMax = 90;

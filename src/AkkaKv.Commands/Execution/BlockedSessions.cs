@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Tracks blocked client sessions and the order in which they resume. An unblocked session's connection is notified only between commands, because it reacts by executing the session's next requests.</summary>
+/// <summary>
+/// Tracks blocked client sessions and the order in which they resume. An unblocked session's connection is notified only between commands, because it reacts by
+/// executing the session's next requests.
+/// </summary>
 internal sealed class BlockedSessions(CommandEngine engine)
 {
     private readonly LinkedList<ClientSession> _waiting = [];
@@ -179,7 +182,9 @@ internal sealed class BlockedSessions(CommandEngine engine)
     /// <summary>Marks the requests that wait for a decision on slot ownership as ready to be retried.</summary>
     public void SlotsDecided() => _slotsDecided = true;
 
-    /// <summary>Suspends the clients that are blocked on keys in the given hash slots. Their requests run again once it is decided which shard owns those slots.</summary>
+    /// <summary>
+    /// Suspends the clients that are blocked on keys in the given hash slots. Their requests run again once it is decided which shard owns those slots.
+    /// </summary>
     public void HoldBack(Func<int, bool> isConcerned)
     {
         List<ClientSession> concerned =
@@ -190,7 +195,10 @@ internal sealed class BlockedSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>Stops a blocked client's wait for keys without replying, and keeps the client blocked until slot ownership is decided. Its request runs again after the next <see cref="SlotsDecided"/>.</summary>
+    /// <summary>
+    /// Stops a blocked client's wait for keys without replying, and keeps the client blocked until slot ownership is decided. Its request runs again after the
+    /// next <see cref="SlotsDecided"/>.
+    /// </summary>
     public void HoldBack(ClientSession session, OwnedArguments request)
     {
         Remove(session);
@@ -259,7 +267,9 @@ internal sealed class BlockedSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>Resumes unblocked sessions, and reruns requests that were waiting for a client pause, a MIGRATE or a slot ownership decision that is now over.</summary>
+    /// <summary>
+    /// Resumes unblocked sessions, and reruns requests that were waiting for a client pause, a MIGRATE or a slot ownership decision that is now over.
+    /// </summary>
     public void ResumeReady(long nowMs)
     {
         if (_resuming || (_ready.Count == 0 && _heldBack == 0))
@@ -325,7 +335,10 @@ internal sealed class BlockedSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>Runs a postponed request. If it throws, only its own client is disconnected; the other postponed requests and the client currently being served are not affected.</summary>
+    /// <summary>
+    /// Runs a postponed request. If it throws, only its own client is disconnected; the other postponed requests and the client currently being served are not
+    /// affected.
+    /// </summary>
     private ExecutionResult ExecuteHeldBack(ClientSession session, HeldBackRequest request, long nowMs)
     {
         try

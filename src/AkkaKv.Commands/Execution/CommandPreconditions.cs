@@ -86,7 +86,8 @@ internal sealed class CommandPreconditions
             return Encoding.UTF8.GetBytes(master);
         }
 
-        // Enforce <c>maxmemory</c> before every command, evicting keys if needed. If memory is still short, refuse commands that may take more, which includes any command queued in a transaction.
+        // Enforce <c>maxmemory</c> before every command, evicting keys if needed. If memory is still short, refuse commands that may take more, which includes
+        // any command queued in a transaction.
         if (settings.MaxMemory > 0 && !_engine.MemoryLimit.Enforce(nowMs, session.Output.Length) && !fromMaster
             && ((any & CommandFlags.DenyOom) != 0 || (session.Transaction is not null && !row.Has(CommandFlags.NeverQueued)))
             && !ImportMarkerKeys.PassesMemoryLimit(session, row, request))
@@ -229,7 +230,10 @@ internal sealed class CommandPreconditions
         row == _engine.ExecRow || row.Name is "wait" or "waitaof"
             || ((row.AllCategories & (AclCategories.Connection | AclCategories.Transaction)) == 0 && !row.Has(CommandFlags.SubscribedContext));
 
-    /// <summary>The REDIRECT error that sends a client with CLIENT CAPA redirect to the master; null if this server handles the command. During a planned failover commands wait instead, because the failover may still be aborted.</summary>
+    /// <summary>
+    /// The REDIRECT error that sends a client with CLIENT CAPA redirect to the master; null if this server handles the command. During a planned failover
+    /// commands wait instead, because the failover may still be aborted.
+    /// </summary>
     private string? MasterFor(ClientSession session, CommandFlags flags)
     {
         IReplicationControl replication = _engine.Replication;
@@ -275,7 +279,9 @@ internal sealed class CommandPreconditions
             && (session.Transaction is null || row == _engine.ExecRow)
         && (session.IsFromFormerTerm ? row.MayRevealData : (FlagsWithTransaction(session, row, request) & CommandFlags.Write) != 0);
 
-    /// <summary>Whether a command is replicated to all nodes of the shard when it is sent through a router. While writes are paused, such a command waits too.</summary>
+    /// <summary>
+    /// Whether a command is replicated to all nodes of the shard when it is sent through a router. While writes are paused, such a command waits too.
+    /// </summary>
     private bool IsForShard(CommandRow row) => _engine.ShardSettings.Has(row) || _engine.Scripts.Shared.Has(row);
 
     private bool MayChange(ClientSession session, CommandRow row, in Arguments request)

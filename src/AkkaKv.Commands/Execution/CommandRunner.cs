@@ -57,10 +57,15 @@ internal sealed class CommandRunner
     /// <summary>How long the last request ran, with its transaction or script.</summary>
     public long ElapsedMs => _lastNanoseconds / 1_000_000;
 
-    /// <summary>The time at which the last request's command finished, on the clock of <see cref="Host.IServerControl.TimestampNanoseconds"/>; 0 if no command ran.</summary>
+    /// <summary>
+    /// The time at which the last request's command finished, on the clock of <see cref="Host.IServerControl.TimestampNanoseconds"/>; 0 if no command ran.
+    /// </summary>
     public long EndedAtNanoseconds => _endedAt;
 
-    /// <summary>Starts timing a request. <paramref name="follows"/> means that it runs directly after another request, so the previous command's end time is reused as its start time.</summary>
+    /// <summary>
+    /// Starts timing a request. <paramref name="follows"/> means that it runs directly after another request, so the previous command's end time is reused as
+    /// its start time.
+    /// </summary>
     public void Begin(bool follows)
     {
         if (!follows)
@@ -245,7 +250,9 @@ internal sealed class CommandRunner
     /// Serves a blocked command. Redis 7.0 answers from the key that became ready. Redis 8.8 reruns the command, so its first existing key is used; a pop
     /// cannot block again, because one of its keys has elements. Stream reads are never rerun, because their wait holds the resolved ids.
     /// </summary>
-    /// <remarks>In Redis 8 mode, a blocked command's ACL permissions are checked again before it is served, because they may have changed during the wait.</remarks>
+    /// <remarks>
+    /// In Redis 8 mode, a blocked command's ACL permissions are checked again before it is served, because they may have changed during the wait.
+    /// </remarks>
     private bool ServeFrom(BlockedOnKeys blocked, ReadOnlySpan<byte> key)
     {
         if (_engine.Settings.RepliesAsRedis8 && _context.Session.Account is { HasAllPermissions: false }

@@ -64,7 +64,10 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
         Ordering = null;
     }
 
-    /// <summary>Disconnects clients that reconnected to this demoted master before they learned of the new one. Otherwise they would stay connected and have every write refused.</summary>
+    /// <summary>
+    /// Disconnects clients that reconnected to this demoted master before they learned of the new one. Otherwise they would stay connected and have every write
+    /// refused.
+    /// </summary>
     public void Cron(long nowMs)
     {
         engine.SuccessorForwarder.Cron(nowMs);
@@ -80,11 +83,17 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
         }
     }
 
-    /// <summary>Whether a client will learn this server's new role without being disconnected by a sentinel's CLIENT KILL: it connected after the promotion, is already being disconnected, or is redirected by MOVED.</summary>
+    /// <summary>
+    /// Whether a client will learn this server's new role without being disconnected by a sentinel's CLIENT KILL: it connected after the promotion, is already
+    /// being disconnected, or is redirected by MOVED.
+    /// </summary>
     public bool KnowsRole(ClientSession session) => session.IsFromFormerTerm || (engine.Cluster is not null && session.Kind == SessionKind.Normal)
         || session.Blocked is BlockedOnForwardedRequest || (_wasMaster && !engine.Replication.IsReplica && session.CreatedAtMs >= _changedAtMs);
 
-    /// <summary>Returns the cutoff time for idle clients: a client that has sent nothing since then counts as idle. The cutoff precedes the previous check, because right after a process stall every client seems idle although its request is waiting in the socket.</summary>
+    /// <summary>
+    /// Returns the cutoff time for idle clients: a client that has sent nothing since then counts as idle. The cutoff precedes the previous check, because
+    /// right after a process stall every client seems idle although its request is waiting in the socket.
+    /// </summary>
     private long TakeIdleLimit(long nowMs)
     {
         if (nowMs - _lookedAtMs < IdleMs / 2)
@@ -108,7 +117,10 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
         }
     }
 
-    /// <summary>Tries to keep a client of the demoted master connected until the client is idle, because closing at once could lose a request in flight. Requests that were paused during the handover are run again, which forwards them to the new master.</summary>
+    /// <summary>
+    /// Tries to keep a client of the demoted master connected until the client is idle, because closing at once could lose a request in flight. Requests that
+    /// were paused during the handover are run again, which forwards them to the new master.
+    /// </summary>
     private bool TryKeep(ClientSession session)
     {
         if (engine.Cluster is null

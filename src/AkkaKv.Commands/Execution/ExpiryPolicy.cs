@@ -13,7 +13,9 @@ public sealed class ExpiryPolicy
     /// <summary>How many expired keys are removed between clock reads: some tens of microseconds of work.</summary>
     private const int KeysPerRound = 32;
 
-    /// <summary>How many entries of the expiry index are examined between two clock reads, when searching for keys whose expiry was postponed during a slot move.</summary>
+    /// <summary>
+    /// How many entries of the expiry index are examined between two clock reads, when searching for keys whose expiry was postponed during a slot move.
+    /// </summary>
     private const int IndexEntriesPerRound = 1024;
 
     private readonly CommandEngine _engine;
@@ -91,7 +93,8 @@ public sealed class ExpiryPolicy
             return _engine.Replication.IsReplica && _engine.Server.Loading is null && OfReplica.RemoveNext(nowMs);
         }
 
-        // Recheck the keys whose expiry was postponed during a slot move before expiring any others. That way no more expiries are postponed during the recheck, so it always finishes.
+        // Recheck the keys whose expiry was postponed during a slot move before expiring any others. That way no more expiries are postponed during the
+        // recheck, so it always finishes.
         if (_isResuming && ResumeSome())
         {
             return true;

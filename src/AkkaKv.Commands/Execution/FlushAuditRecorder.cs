@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Execution;
 
 /// <summary>Records the sender and time of a FLUSHALL or FLUSHDB in the log and, for backups, in the replication stream.</summary>
-/// <remarks>A flush's time and sender reach the replication stream as <c>REPLCONF capa "flush TIME CLIENT"</c>, because Redis and earlier AkkaKv releases ignore unknown capabilities. That REPLCONF is not written to the append-only file.</remarks>
+/// <remarks>
+/// A flush's time and sender reach the replication stream as <c>REPLCONF capa "flush TIME CLIENT"</c>, because Redis and earlier AkkaKv releases ignore unknown
+/// capabilities. That REPLCONF is not written to the append-only file.
+/// </remarks>
 internal static class FlushAuditRecorder
 {
     private const int NameLengthMax = 100;

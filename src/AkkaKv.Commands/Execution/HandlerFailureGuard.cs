@@ -33,7 +33,8 @@ internal static class HandlerFailureGuard
         }
         catch
         {
-            // After an internal error, which disconnects the client, discard any partly propagated command. If data may have changed, mark the replication stream as diverged, because it lacks that change.
+            // After an internal error, which disconnects the client, discard any partly propagated command. If data may have changed, mark the replication
+            // stream as diverged, because it lacks that change.
             if (engine.Propagation.Abandon() || MayHaveChanged(engine, context, row, usedBefore))
             {
                 engine.Replication.Diverged();

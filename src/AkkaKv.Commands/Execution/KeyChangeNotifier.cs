@@ -9,7 +9,9 @@ namespace AkkaKv.Commands.Execution;
 /// </summary>
 public sealed class KeyChangeNotifier(CommandEngine engine)
 {
-    /// <summary>Whether the keyspace events of <see cref="AnnounceOverwrite"/> are enabled. If so, a command that replaces a key must first find out what the key held.</summary>
+    /// <summary>
+    /// Whether the keyspace events of <see cref="AnnounceOverwrite"/> are enabled. If so, a command that replaces a key must first find out what the key held.
+    /// </summary>
     internal bool AnnouncesOverwrites => (engine.Settings.NotifyKeyspaceEvents & (KeyspaceEvents.Overwritten | KeyspaceEvents.TypeChanged)) != 0;
 
     /// <summary>Notifies watchers, blocked clients and caches that a key was changed or removed. The session is null for expiry and eviction.</summary>

@@ -62,7 +62,9 @@ internal sealed class LazyFree(IServerControl server, Store store)
         FreeInBackground(memory, memory.Keys, memory.Bytes);
     }
 
-    /// <summary>Frees a Lua state in the background. Its scripts count in the lazy-free statistics only if their number exceeds the lazy-free threshold.</summary>
+    /// <summary>
+    /// Frees a Lua state in the background. Its scripts count in the lazy-free statistics only if their number exceeds the lazy-free threshold.
+    /// </summary>
     public void FreeInBackground(IDisposable lua, int scripts) => FreeInBackground(lua, scripts > TypeOperations.LazyFreeThreshold ? scripts : 0, bytes: 0);
 
     private void FreeInBackground(IDisposable memory, long objects, long bytes)
@@ -79,7 +81,10 @@ internal sealed class LazyFree(IServerControl server, Store store)
         _reclaimedAtReset = CountReclaimed();
     }
 
-    /// <summary>Estimates how many large unlinked values have been freed. The store frees them incrementally, together with values removed by DEL, and reports only the total still pending. The estimate is the number unlinked minus the number pending, and never decreases.</summary>
+    /// <summary>
+    /// Estimates how many large unlinked values have been freed. The store frees them incrementally, together with values removed by DEL, and reports only the
+    /// total still pending. The estimate is the number unlinked minus the number pending, and never decreases.
+    /// </summary>
     private long CountReclaimed()
     {
         long waiting = _unlinkedValues == _reclaimedValues ? 0 : Math.Min(_unlinkedValues - _reclaimedValues, store.ReclaimCount);

@@ -36,7 +36,10 @@ public static class LfuCounter
         return (byte)(counter > lowered ? counter - lowered : 0);
     }
 
-    /// <summary>Returns a key's LFU data after one more access. The counter grows by one with probability 1 / ((counter - <see cref="Initial"/>) * <paramref name="logFactor"/> + 1), as in Morris's approximate counting.</summary>
+    /// <summary>
+    /// Returns a key's LFU data after one more access. The counter grows by one with probability 1 / ((counter - <see cref="Initial"/>) *
+    /// <paramref name="logFactor"/> + 1), as in Morris's approximate counting.
+    /// </summary>
     /// <param name="clock">The entry's access clock.</param>
     /// <param name="nowMs">The current time in Unix milliseconds.</param>
     /// <param name="decayMinutes">The minutes after which the counter drops by one (<c>lfu-decay-time</c>).</param>

@@ -5,7 +5,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Forwards requests that reach a former master after a planned handover to the new master. Each client gets its reply and is then disconnected, after which its library finds the new master. Without forwarding these requests would fail, and job queues would lose jobs because client libraries do not retry them.</summary>
+/// <summary>
+/// Forwards requests that reach a former master after a planned handover to the new master. Each client gets its reply and is then disconnected, after which
+/// its library finds the new master. Without forwarding these requests would fail, and job queues would lose jobs because client libraries do not retry them.
+/// </summary>
 internal sealed class NewMasterForwarder(CommandEngine engine)
 {
     private long _untilMs;
@@ -29,7 +32,11 @@ internal sealed class NewMasterForwarder(CommandEngine engine)
     public bool CanForward(ClientSession session, CommandRow row) =>
         !row.Has(CommandFlags.Blocking) && row.Name is not ("evalsha" or "evalsha_ro") && CanForward(session);
 
-    /// <summary>Whether a client's requests can be forwarded to the new master. The client's connection must have no state that the new master would need. The client must have all ACL permissions, because the request runs on the new master as this node's user, and a script's commands are checked only there. Clients whose library retries by itself are excluded.</summary>
+    /// <summary>
+    /// Whether a client's requests can be forwarded to the new master. The client's connection must have no state that the new master would need. The client
+    /// must have all ACL permissions, because the request runs on the new master as this node's user, and a script's commands are checked only there. Clients
+    /// whose library retries by itself are excluded.
+    /// </summary>
     public bool CanForward(ClientSession session) =>
         IsForwarding && (session.Account is null or { HasAllPermissions: true }) && !RetryingClientLibraries.Has(session.LibraryName)
         && session is

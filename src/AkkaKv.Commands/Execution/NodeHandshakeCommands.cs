@@ -33,7 +33,10 @@ public static class NodeHandshakeCommands
         return isOne ? CommandTable.Default.Find(name) : null;
     }
 
-    /// <summary>Finds the command table entry for a handshake command that another node has sent under its original name, although it is renamed here. For a command with subcommands, returns the subcommand's entry.</summary>
+    /// <summary>
+    /// Finds the command table entry for a handshake command that another node has sent under its original name, although it is renamed here. For a command
+    /// with subcommands, returns the subcommand's entry.
+    /// </summary>
     internal static CommandRow? FindForCall(ClientSession session, in Arguments request) =>
         Find(session, request) is null ? null : CommandTable.Default.FindForCall(request);
 

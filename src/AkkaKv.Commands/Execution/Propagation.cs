@@ -15,7 +15,10 @@ public sealed class Propagation
     /// <summary>Arguments of at least this length are appended to the stream directly, without an intermediate copy.</summary>
     private const int PieceMin = 4 * 1024;
 
-    /// <summary>Some numeric arguments are rewritten in decimal before a command is replicated. This is the largest capacity that the table of such arguments keeps between commands.</summary>
+    /// <summary>
+    /// Some numeric arguments are rewritten in decimal before a command is replicated. This is the largest capacity that the table of such arguments keeps
+    /// between commands.
+    /// </summary>
     private const int RespelledKeptMax = 64;
 
     private readonly IReplicationStream _stream;
@@ -80,7 +83,10 @@ public sealed class Propagation
     /// <summary>Whether a script has turned propagation off.</summary>
     internal bool IsSuspended { get; set; }
 
-    /// <summary>The buffer to write a SELECT to, if the next replicated command needs one. The SELECT for the first command goes into a separate buffer, so that it precedes MULTI, as in Redis.</summary>
+    /// <summary>
+    /// The buffer to write a SELECT to, if the next replicated command needs one. The SELECT for the first command goes into a separate buffer, so that it
+    /// precedes MULTI, as in Redis.
+    /// </summary>
     private OutputBuffer BeforeNextPending => _pendingCount == 0 ? _scratch : _pending;
 
     internal void BeginCommand()
@@ -91,7 +97,10 @@ public sealed class Propagation
         _countBefore = _pendingCount;
     }
 
-    /// <summary>Discards what a command that failed with an internal error had buffered for the replication stream, since that may be incomplete. Returns whether it had buffered anything.</summary>
+    /// <summary>
+    /// Discards what a command that failed with an internal error had buffered for the replication stream, since that may be incomplete. Returns whether it had
+    /// buffered anything.
+    /// </summary>
     internal bool Abandon()
     {
         bool hasBegun = _pending.Length > _lengthBefore;
@@ -104,7 +113,10 @@ public sealed class Propagation
         return hasBegun;
     }
 
-    /// <summary>Sends the running command's effects to the replication stream without wrapping them in MULTI/EXEC. For example, the expired keys that SCAN removes need not be deleted atomically. Has no effect inside a transaction or script.</summary>
+    /// <summary>
+    /// Sends the running command's effects to the replication stream without wrapping them in MULTI/EXEC. For example, the expired keys that SCAN removes need
+    /// not be deleted atomically. Has no effect inside a transaction or script.
+    /// </summary>
     internal void SendSeparately() => _areUnrelated = !_grouping;
 
     /// <summary>Does not propagate the running command itself, only commands added with <see cref="Add(int, int)"/>.</summary>
@@ -131,7 +143,10 @@ public sealed class Propagation
     /// <summary>Sends the running command to replicas but not to the AOF, because it changes no data (PUBLISH).</summary>
     internal void ForceToReplicas() => _mode = PropagationMode.ToReplicas;
 
-    /// <summary>Starts collecting the writes of a transaction or script, which <see cref="EndGroup"/> then replicates atomically. Returns false if an enclosing transaction or script is already collecting; the writes are then replicated when that one ends.</summary>
+    /// <summary>
+    /// Starts collecting the writes of a transaction or script, which <see cref="EndGroup"/> then replicates atomically. Returns false if an enclosing
+    /// transaction or script is already collecting; the writes are then replicated when that one ends.
+    /// </summary>
     internal bool BeginGroup()
     {
         bool begins = !_grouping;
@@ -145,7 +160,10 @@ public sealed class Propagation
         Flush();
     }
 
-    /// <summary>Begins a command for the replication stream. The caller then adds its <paramref name="argumentCount"/> arguments with <see cref="AddArgument(ReadOnlySpan{byte})"/>.</summary>
+    /// <summary>
+    /// Begins a command for the replication stream. The caller then adds its <paramref name="argumentCount"/> arguments with
+    /// <see cref="AddArgument(ReadOnlySpan{byte})"/>.
+    /// </summary>
     internal void Add(int database, int argumentCount) => Add(database, argumentCount, IsEnabled);
 
     /// <summary>

@@ -6,7 +6,9 @@ namespace AkkaKv.Commands.Execution;
 /// </summary>
 public sealed class QuorumAccessState
 {
-    /// <summary>Whether reads must wait, as writes do, because the master has no lease yet or has not yet proved that it has every acknowledged write.</summary>
+    /// <summary>
+    /// Whether reads must wait, as writes do, because the master has no lease yet or has not yet proved that it has every acknowledged write.
+    /// </summary>
     public bool ReadsWait { get; set; }
 
     /// <summary>The error with which the master refuses all reads and writes; null if both are served.</summary>

@@ -20,7 +20,10 @@ internal sealed class ReplicaExpiry(CommandEngine engine)
     /// <summary>The number of keys whose expiry the writable replica tracks itself.</summary>
     public int Count => _expiries.Count;
 
-    /// <summary>Records that a key has changed on a writable replica. If a client changed it, the replica tracks its expiry from the end of the command; if the master did, tracking stops.</summary>
+    /// <summary>
+    /// Records that a key has changed on a writable replica. If a client changed it, the replica tracks its expiry from the end of the command; if the master
+    /// did, tracking stops.
+    /// </summary>
     public void KeyChanged(ClientSession by, Database database, ReadOnlySpan<byte> key)
     {
         if (by.Kind != SessionKind.Master)
@@ -53,7 +56,9 @@ internal sealed class ReplicaExpiry(CommandEngine engine)
         _changed.Clear();
     }
 
-    /// <summary>Removes one expired key that a client wrote on this replica, or some expired fields of such a hash. Returns false if nothing has expired.</summary>
+    /// <summary>
+    /// Removes one expired key that a client wrote on this replica, or some expired fields of such a hash. Returns false if nothing has expired.
+    /// </summary>
     public bool RemoveNext(long nowMs)
     {
         while (_next.TryPeek(out (int Database, byte[] Key) place, out long expireAtMs) && nowMs > expireAtMs)

@@ -15,7 +15,10 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
     private readonly ElementPrefetch _elements = new();
     private readonly ulong[] _draws = new ulong[ElementPrefetch.ElementsMax];
 
-    /// <summary>Prefetches memory for the batch's next requests, starting at index <paramref name="first"/>. Returns the index of the first request not covered, where the caller should prefetch again.</summary>
+    /// <summary>
+    /// Prefetches memory for the batch's next requests, starting at index <paramref name="first"/>. Returns the index of the first request not covered, where
+    /// the caller should prefetch again.
+    /// </summary>
     public int At(Database database, CommandTable commands, RequestBatch batch, int first)
     {
         int end = Math.Min(batch.Count, first + KeyPrefetch.KeysMax);
@@ -73,7 +76,10 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
         return requests.Length;
     }
 
-    /// <summary>Prefetches a batch of a request's keys, which are at argument <paramref name="first"/> and then every <paramref name="step"/> arguments. Returns the argument index at which the caller should prefetch the next batch.</summary>
+    /// <summary>
+    /// Prefetches a batch of a request's keys, which are at argument <paramref name="first"/> and then every <paramref name="step"/> arguments. Returns the
+    /// argument index at which the caller should prefetch the next batch.
+    /// </summary>
     public int AtKeys(Database database, in Arguments request, int first, int step)
     {
         if (request.Count - first <= step || !KeyPrefetch.IsWorthwhile(database))
@@ -119,7 +125,9 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
         return count;
     }
 
-    /// <summary>Prefetches memory for several requests. This is a separate method so that the single-request path does not pay for zeroing the stack buffer.</summary>
+    /// <summary>
+    /// Prefetches memory for several requests. This is a separate method so that the single-request path does not pay for zeroing the stack buffer.
+    /// </summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     private int AtSeveral(Database database, CommandTable commands, RequestBatch batch, int first, int count)
     {

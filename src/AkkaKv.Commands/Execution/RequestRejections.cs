@@ -75,7 +75,8 @@ internal sealed class RequestRejections(CommandEngine engine)
             session.Reply.Error(error);
         }
 
-        // A preceding CLIENT CACHING applies to one command only. Reset it even though this command was rejected, so that it does not carry over to the next command.
+        // A preceding CLIENT CACHING applies to one command only. Reset it even though this command was rejected, so that it does not carry over to the next
+        // command.
         if (session is { Transaction: null, Tracking: { } tracking } && row?.Parent?.Name != "client")
         {
             tracking.IsCachingGiven = false;

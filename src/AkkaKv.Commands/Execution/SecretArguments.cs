@@ -25,7 +25,10 @@ internal static class SecretArguments
         _ => false,
     };
 
-    /// <summary>Whether an argument of HELLO or MIGRATE is a credential that follows AUTH or AUTH2. The options are parsed from the start, because a client name or a key could also be the word AUTH.</summary>
+    /// <summary>
+    /// Whether an argument of HELLO or MIGRATE is a credential that follows AUTH or AUTH2. The options are parsed from the start, because a client name or a
+    /// key could also be the word AUTH.
+    /// </summary>
     private static bool FollowsLogin(in Arguments request, int optionsAt, int index)
     {
         bool isHello = optionsAt == HelloOptionsAt;

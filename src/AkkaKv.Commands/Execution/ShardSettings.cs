@@ -75,7 +75,11 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>Turns import-mode off before a shard gets its first hash slots. Restores and copies do not wait for a shard without slots, so such a shard may have missed the command that ended import-mode, and the slot move's source would not resend it after a restart. If the source is itself in import-mode, it turns the mode back on for this shard.</summary>
+    /// <summary>
+    /// Turns import-mode off before a shard gets its first hash slots. Restores and copies do not wait for a shard without slots, so such a shard may have
+    /// missed the command that ended import-mode, and the slot move's source would not resend it after a restart. If the source is itself in import-mode, it
+    /// turns the mode back on for this shard.
+    /// </summary>
     public void ResetImportMode(ClientSession source)
     {
         if (engine.Settings.ImportMode && Sets(Setting.ImportMode))
@@ -163,7 +167,10 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>From the commands that another node's <see cref="GetRequests"/> returned, selects those that set a parameter or user that this node has not set yet. A password fingerprint that precedes a selected command is kept with it.</summary>
+    /// <summary>
+    /// From the commands that another node's <see cref="GetRequests"/> returned, selects those that set a parameter or user that this node has not set yet. A
+    /// password fingerprint that precedes a selected command is kept with it.
+    /// </summary>
     public List<byte[][]> FindMissing(IReadOnlyList<byte[][]> requests) =>
         [.. requests.Where((request, at) => Lacks(ConfiguredPasswords.IsLabel(request) ? requests.ElementAtOrDefault(at + 1) ?? [] : request))];
 
@@ -181,7 +188,10 @@ internal sealed class ShardSettings(CommandEngine engine)
 
     private static bool IsForShard(ClientSession by) => MeansShard(by) || by.Kind == SessionKind.Master;
 
-    /// <summary>Encodes a user as an ACL SETUSER command, with hashed passwords. The ACL rules are sent as they were originally written, because rules recomputed from the user's permissions could name commands that an older release does not know.</summary>
+    /// <summary>
+    /// Encodes a user as an ACL SETUSER command, with hashed passwords. The ACL rules are sent as they were originally written, because rules recomputed from
+    /// the user's permissions could name commands that an older release does not know.
+    /// </summary>
     private static byte[][] Encode(AclUser user) =>
         Encode(["ACL", "SETUSER", user.Name, "reset", .. AclFile.Words(UserRules.Describe(user, AclRuleFormat.Given))], AclText.Bytes);
 

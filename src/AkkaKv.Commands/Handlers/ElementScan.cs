@@ -71,7 +71,9 @@ internal sealed class ElementScan
     /// <summary>Counts the reply items that were written for one scanned element.</summary>
     public void Wrote(int items) => _written += items;
 
-    /// <summary>Whether the scan should visit another bucket: the cursor has not reached the end, and neither COUNT nor the limit on visited buckets has been reached.</summary>
+    /// <summary>
+    /// Whether the scan should visit another bucket: the cursor has not reached the end, and neither COUNT nor the limit on visited buckets has been reached.
+    /// </summary>
     public bool ShouldContinue(ulong cursor) => cursor != 0 && _stepsLeft-- > 0 && _written < _wanted;
 
     /// <summary>Writes the reply: the cursor and the buffered elements.</summary>

@@ -11,7 +11,11 @@ internal static class LargeAllocationCheck
     // The number of bytes by which a write may exceed <c>maxmemory</c> before the check for large allocations refuses it.
     private const long ToleratedExcessBytes = 64 * 1024;
 
-    /// <summary>Whether <c>maxmemory</c> allows a value of <paramref name="bytes"/> to grow by <paramref name="addedBytes"/>. With an eviction policy, other keys are evicted afterwards, so only the value itself must fit. Likewise only the value must fit inside a transaction or script, which has already passed the memory check and should not fail halfway.</summary>
+    /// <summary>
+    /// Whether <c>maxmemory</c> allows a value of <paramref name="bytes"/> to grow by <paramref name="addedBytes"/>. With an eviction policy, other keys are
+    /// evicted afterwards, so only the value itself must fit. Likewise only the value must fit inside a transaction or script, which has already passed the
+    /// memory check and should not fail halfway.
+    /// </summary>
     public static bool Fits(CommandContext context, long bytes, long addedBytes)
     {
         ServerSettings settings = context.Settings;

@@ -64,7 +64,10 @@ public sealed class HostEvents(CommandEngine engine)
     /// <summary>Whether clients wait for replies to requests forwarded to the new master.</summary>
     public bool AwaitsSuccessor => engine.SuccessorForwarder.Waiting > 0;
 
-    /// <summary>Completes a client request that this former master forwarded to the new master, using the new master's <paramref name="reply"/>. If there is no reply but <paramref name="wasSent"/> is true, the request may still have been executed.</summary>
+    /// <summary>
+    /// Completes a client request that this former master forwarded to the new master, using the new master's <paramref name="reply"/>. If there is no reply
+    /// but <paramref name="wasSent"/> is true, the request may still have been executed.
+    /// </summary>
     public void EndLateRequest(ForwardedClientRequest late, ReadOnlySpan<byte> reply, bool wasSent, long nowMs)
     {
         engine.SuccessorForwarder.End(late, reply, wasSent);

@@ -5,7 +5,10 @@ namespace AkkaKv.Commands.Host;
 /// <summary>The CHECKPOINT subcommands used by backups, which the data node implements for the command engine. Each method writes its own reply.</summary>
 public interface ICheckpoints
 {
-    /// <summary>Records the current replication offset as a backup checkpoint, and delays the replies to later writes for at most <paramref name="holdMs"/> milliseconds.</summary>
+    /// <summary>
+    /// Records the current replication offset as a backup checkpoint, and delays the replies to later writes for at most <paramref name="holdMs"/>
+    /// milliseconds.
+    /// </summary>
     void Mark(ClientSession session, int holdMs);
 
     /// <summary>Sends the replies to writes that were delayed for the session's backup checkpoint.</summary>

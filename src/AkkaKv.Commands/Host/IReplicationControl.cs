@@ -16,7 +16,9 @@ public enum MasterWritePermission
     Refused,
 }
 
-/// <summary>The interface through which commands query and control the server's replication. All calls come from the thread that runs the command engine.</summary>
+/// <summary>
+/// The interface through which commands query and control the server's replication. All calls come from the thread that runs the command engine.
+/// </summary>
 public interface IReplicationControl
 {
     /// <summary>Whether this server is a replica: it has a configured master, whatever the state of the link.</summary>
@@ -93,10 +95,16 @@ public interface IReplicationControl
     /// <summary>Aborts a running FAILOVER. Returns an error's text, or null.</summary>
     string? AbortFailover();
 
-    /// <summary>Handles PSYNC or SYNC from <paramref name="session"/>, whose connection is used only for replication from then on. The implementation writes the reply, including any error, and the replication stream.</summary>
+    /// <summary>
+    /// Handles PSYNC or SYNC from <paramref name="session"/>, whose connection is used only for replication from then on. The implementation writes the reply,
+    /// including any error, and the replication stream.
+    /// </summary>
     void BeginSync(ClientSession session, in Arguments request);
 
-    /// <summary>Handles REPLCONF from <paramref name="session"/>, which carries a replica's options before PSYNC and its acknowledgements afterwards. The implementation writes the reply, if any.</summary>
+    /// <summary>
+    /// Handles REPLCONF from <paramref name="session"/>, which carries a replica's options before PSYNC and its acknowledgements afterwards. The implementation
+    /// writes the reply, if any.
+    /// </summary>
     void ReplicaConfiguration(ClientSession session, in Arguments request);
 
     /// <summary>Reports that the connection of a replica, handed over with <see cref="BeginSync"/>, has closed.</summary>
@@ -159,7 +167,10 @@ public sealed record MasterLinkFacts
 public sealed record LeaseFacts(MasterWritePermission Right, long RemainingMs, int Sentinels);
 
 /// <summary>The quorum of a shard, as a data node sees it.</summary>
-/// <param name="MemberState">The node's state as a quorum member, as text for the sentinels: the epoch of its data, whether it still has every write that it confirmed, and the list of quorum members.</param>
+/// <param name="MemberState">
+/// The node's state as a quorum member, as text for the sentinels: the epoch of its data, whether it still has every write that it confirmed, and the list of
+/// quorum members.
+/// </param>
 public sealed record QuorumFacts(string MemberState)
 {
     /// <summary>The name under which the sentinels watch the shard.</summary>
@@ -214,7 +225,9 @@ public sealed record ReplicationFacts
     /// <summary>The replication offset.</summary>
     public long Offset { get; init; }
 
-    /// <summary>The first replication offset for which <see cref="ReplicationId2"/> is no longer valid (second_repl_offset); -1 if there is no such id.</summary>
+    /// <summary>
+    /// The first replication offset for which <see cref="ReplicationId2"/> is no longer valid (second_repl_offset); -1 if there is no such id.
+    /// </summary>
     public long SecondOffset { get; init; } = -1;
 
     /// <summary>Whether a replication backlog exists.</summary>

@@ -12,7 +12,10 @@ public interface IReplicationStream
     /// <summary>Appends a command that changes no data, for replicas only; the append-only file does not need it.</summary>
     void AppendForReplicas(ReadOnlySpan<byte> bytes) => Append(bytes);
 
-    /// <summary>Whether anything consumes the propagated commands; if not, they need not be encoded. On a replica the only possible consumer is the append-only file, because sub-replicas get the master's stream unchanged.</summary>
+    /// <summary>
+    /// Whether anything consumes the propagated commands; if not, they need not be encoded. On a replica the only possible consumer is the append-only file,
+    /// because sub-replicas get the master's stream unchanged.
+    /// </summary>
     bool HasConsumers(bool isReplica) => !isReplica;
 
     /// <summary>Reports that everything one request propagated has been appended, so the replication offset is now at a command boundary.</summary>

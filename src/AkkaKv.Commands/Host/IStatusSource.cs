@@ -1,7 +1,10 @@
 namespace AkkaKv.Commands.Host;
 
 /// <summary>Provides <c>INFO akkakv_status</c> at the RESP ports of all roles. Safe from any thread.</summary>
-/// <remarks>Collecting the cluster status needs a round trip to the sentinels, and a request must not block for that. The first request therefore starts the collection and is answered with <see cref="Pending"/>, and the client asks again.</remarks>
+/// <remarks>
+/// Collecting the cluster status needs a round trip to the sentinels, and a request must not block for that. The first request therefore starts the collection
+/// and is answered with <see cref="Pending"/>, and the client asks again.
+/// </remarks>
 public interface IStatusSource
 {
     /// <summary>The name of the INFO section for the cluster status, and of its only field.</summary>

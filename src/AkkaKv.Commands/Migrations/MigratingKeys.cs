@@ -32,7 +32,10 @@ internal sealed class MigratingKeys
     /// <summary>Whether MIGRATE is currently moving any key to another server.</summary>
     public bool Any => _count > 0;
 
-    /// <summary>Makes writes to the keys of <paramref name="migration"/> wait until the MIGRATE has finished. Does nothing for MIGRATE with COPY, which does not delete the keys.</summary>
+    /// <summary>
+    /// Makes writes to the keys of <paramref name="migration"/> wait until the MIGRATE has finished. Does nothing for MIGRATE with COPY, which does not delete
+    /// the keys.
+    /// </summary>
     public void Add(Migration migration)
     {
         if (migration.KeepsKeys)
@@ -118,7 +121,10 @@ internal sealed class MigratingKeys
         }
     }
 
-    /// <summary>Returns the first error that MIGRATE's target server replied with, or null. As in Redis, an error reply to AUTH is reported only if the reply for at least one key has also arrived.</summary>
+    /// <summary>
+    /// Returns the first error that MIGRATE's target server replied with, or null. As in Redis, an error reply to AUTH is reported only if the reply for at
+    /// least one key has also arrived.
+    /// </summary>
     private static string? FirstError(Migration migration, MigrationResult result) =>
         result.Replies.Count <= migration.Preliminaries ? null : result.Replies.FirstOrDefault(reply => reply.StartsWith('-'));
 

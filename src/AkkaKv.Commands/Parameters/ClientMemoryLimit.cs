@@ -9,7 +9,9 @@ namespace AkkaKv.Commands.Parameters;
 /// <param name="Percent">The memory limit for all clients as a percentage of <c>maxmemory</c>, up to 100; 0 if it is not given as a percentage.</param>
 public readonly record struct ClientMemoryLimit(long Bytes, int Percent)
 {
-    /// <summary>The minimum memory limit for all clients together. As in Redis, a smaller limit is raised to this minimum, so that clients can still connect.</summary>
+    /// <summary>
+    /// The minimum memory limit for all clients together. As in Redis, a smaller limit is raised to this minimum, so that clients can still connect.
+    /// </summary>
     private const long BytesMin = 128 * 1024;
 
     private const int PercentMax = 100;

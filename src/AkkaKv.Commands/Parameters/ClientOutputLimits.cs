@@ -17,7 +17,10 @@ public static class ClientOutputLimits
     /// <summary>Redis's error when the arguments do not come in groups of four.</summary>
     public const string WrongCount = "Wrong number of arguments in buffer limit configuration.";
 
-    /// <summary>Parses and formats <c>client-output-buffer-limit</c> as one string. In the HOCON configuration the same limits form a section, which is read with the gateway's settings.</summary>
+    /// <summary>
+    /// Parses and formats <c>client-output-buffer-limit</c> as one string. In the HOCON configuration the same limits form a section, which is read with the
+    /// gateway's settings.
+    /// </summary>
     internal static readonly SettingType<string> Type = new(Parse, text => text);
 
     private static readonly string[] Classes = ["normal", "slave", "pubsub"];

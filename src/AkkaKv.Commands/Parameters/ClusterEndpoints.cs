@@ -10,7 +10,10 @@ internal static class ClusterEndpoints
 {
     private const int HostnameMax = 256;
 
-    /// <summary>Returns the host that cluster clients are told for a node; null tells them to use the host they are connected to. If hostnames are preferred and the node has none, its address is returned, whereas Redis reports <c>?</c>.</summary>
+    /// <summary>
+    /// Returns the host that cluster clients are told for a node; null tells them to use the host they are connected to. If hostnames are preferred and the
+    /// node has none, its address is returned, whereas Redis reports <c>?</c>.
+    /// </summary>
     public static string? HostOf(this ClusterEndpointType type, Shard shard, ShardNode node) => type switch
     {
         ClusterEndpointType.Unknown => null,

@@ -33,7 +33,10 @@ public abstract class ConfigParameter(string name, string? alias, string? path, 
     /// <summary>Sets the parameter's value from text. Returns Redis's error text, or null.</summary>
     public abstract string? Change(ServerSettings settings, string text);
 
-    /// <summary>Reads this setting from the HOCON configuration at <see cref="Path"/>, and returns <paramref name="others"/> with the value added. Settings that are parsed separately, by the code for their configuration section, are skipped.</summary>
+    /// <summary>
+    /// Reads this setting from the HOCON configuration at <see cref="Path"/>, and returns <paramref name="others"/> with the value added. Settings that are
+    /// parsed separately, by the code for their configuration section, are skipped.
+    /// </summary>
     public abstract SettingValues Read(ISettingSource source, SettingValues others);
 
     /// <summary>Copies this setting's value into the live settings.</summary>

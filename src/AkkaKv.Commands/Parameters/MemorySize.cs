@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>Parses memory sizes in redis.conf syntax: a number with an optional unit. The units k, m and g are powers of 1000; kb, mb and gb are powers of 1024; b means bytes.</summary>
+/// <summary>
+/// Parses memory sizes in redis.conf syntax: a number with an optional unit. The units k, m and g are powers of 1000; kb, mb and gb are powers of 1024; b means
+/// bytes.
+/// </summary>
 public static class MemorySize
 {
     private static readonly (string Unit, long Factor)[] Units =

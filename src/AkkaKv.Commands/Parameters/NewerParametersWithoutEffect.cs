@@ -15,7 +15,8 @@ internal static class NewerParametersWithoutEffect
 
     public static readonly ConfigParameter[] All =
     [
-        // Redis and Valkey parameters about serving clients, replication and loading, which have no effect here. In particular, AkkaKv always refuses a data file that is damaged or has an unknown version.
+        // Redis and Valkey parameters about serving clients, replication and loading, which have no effect here. In particular, AkkaKv always refuses a data
+        // file that is damaged or has an unknown version.
         Row("active-defrag-cycle-us", Whole(0, 100_000), 500),
         Row("aof-load-corrupt-tail-max-size", Number(0), 0),
         Row("dual-channel-replication-enabled", YesNo, false),

@@ -7,7 +7,9 @@ internal static class ProcessTitle
 {
     private const string Wrong = "template format is invalid or contains unknown variables";
 
-    /// <summary>The variables allowed in <c>proc-title-template</c>. The value is true for those that expand to an empty string while Redis validates a template.</summary>
+    /// <summary>
+    /// The variables allowed in <c>proc-title-template</c>. The value is true for those that expand to an empty string while Redis validates a template.
+    /// </summary>
     private static readonly Dictionary<string, bool> Variables = new(StringComparer.Ordinal)
     {
         ["title"] = true,

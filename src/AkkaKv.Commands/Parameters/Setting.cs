@@ -10,7 +10,11 @@ namespace AkkaKv.Commands.Parameters;
 /// One row for each setting of a data node: Redis's name, type, default, path in reference.conf (which documents it) and traits. CONFIG, the HOCON reader and
 /// the translation and rewriting of a redis.conf all work from these rows. CONFIG GET lists them in this order.
 /// </summary>
-/// <remarks>Read a setting's value with, for example, <c>settings.Get(Setting.ShutdownTimeout)</c>. To react to a change, register with <see cref="SettingEffects"/>. A value that the engine needs while it serves commands is stored in a property of <see cref="ServerSettings"/>; its definition here names that property instead of giving a default.</remarks>
+/// <remarks>
+/// Read a setting's value with, for example, <c>settings.Get(Setting.ShutdownTimeout)</c>. To react to a change, register with <see cref="SettingEffects"/>. A
+/// value that the engine needs while it serves commands is stored in a property of <see cref="ServerSettings"/>; its definition here names that property
+/// instead of giving a default.
+/// </remarks>
 public static class Setting
 {
     /// <summary>All settings. Must be declared first, because each setting adds itself to this list.</summary>

@@ -17,6 +17,8 @@ public sealed class SettingEffects(ServerSettings inForce)
     public void OnOrRefuse<T>(Setting<T> setting, Func<T, string?> apply)
         where T : notnull => _effects.Add(setting, () => apply(inForce.Get(setting)));
 
-    /// <summary>Applies a setting's current value by running the action registered for that setting, if any. Returns an error message, or null on success.</summary>
+    /// <summary>
+    /// Applies a setting's current value by running the action registered for that setting, if any. Returns an error message, or null on success.
+    /// </summary>
     public string? Apply(ConfigParameter setting) => _effects.GetValueOrDefault(setting)?.Invoke();
 }

@@ -1,6 +1,8 @@
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>Parses a setting's value in CONFIG SET syntax. Returns Redis's error text, or null on success. When called, <c>value</c> holds the setting's current value.</summary>
+/// <summary>
+/// Parses a setting's value in CONFIG SET syntax. Returns Redis's error text, or null on success. When called, <c>value</c> holds the setting's current value.
+/// </summary>
 internal delegate string? SettingParser<T>(string text, ref T value);
 
 /// <summary>Describes the text format of a setting's values. All setting types are defined in <see cref="SettingTypes"/>.</summary>
@@ -18,7 +20,10 @@ public abstract record SettingType
     /// <summary>Whether the value is written with a unit such as mb in a redis.conf.</summary>
     public bool IsSize { get; init; }
 
-    /// <summary>The error text for an invalid value of the setting when <c>redis-version</c> is 7.0. Needed only if the error of later Redis versions lists more allowed values.</summary>
+    /// <summary>
+    /// The error text for an invalid value of the setting when <c>redis-version</c> is 7.0. Needed only if the error of later Redis versions lists more allowed
+    /// values.
+    /// </summary>
     public string? RefusalOfRedis70 { get; init; }
 }
 
@@ -28,6 +33,8 @@ public abstract record SettingType
 /// <param name="Read">Reads a setting's value from a HOCON path; null if the setting's section reads it in a format of its own.</param>
 internal sealed record SettingType<T>(SettingParser<T> Parse, Func<T, string> Show, Func<ISettingSource, string, T>? Read = null) : SettingType
 {
-    /// <summary>Formats the setting's value instead of <see cref="Show"/> when <c>redis-version</c> is 8.8; null if both versions use the same format.</summary>
+    /// <summary>
+    /// Formats the setting's value instead of <see cref="Show"/> when <c>redis-version</c> is 8.8; null if both versions use the same format.
+    /// </summary>
     public Func<T, string>? ShowAsRedis8 { get; init; }
 }

@@ -97,7 +97,10 @@ internal static class SettingTypes
             : "argument must be in the range (0, 1)",
         value => value.ToString("g", CultureInfo.InvariantCulture));
 
-    /// <summary>The setting type of a master's address, which CONFIG shows as "host port". It is written to HOCON as host:port, unless the host contains a colon or a space; then it stays "host port".</summary>
+    /// <summary>
+    /// The setting type of a master's address, which CONFIG shows as "host port". It is written to HOCON as host:port, unless the host contains a colon or a
+    /// space; then it stays "host port".
+    /// </summary>
     public static readonly SettingType<string> MasterAddress =
         AnyText with { Read = null, ToHocon = text => text.Contains(':') || text.IndexOf(' ') != text.LastIndexOf(' ') ? text : text.Replace(' ', ':') };
 
@@ -122,7 +125,9 @@ internal static class SettingTypes
     public static SettingType<string> CheckedText(Func<string, string?> check) =>
         new((text, ref value) => check(value = text), text => text, (source, path) => source.Text(path)) { IsQuoted = true };
 
-    /// <summary>The setting type of a file name without a directory. The parameters are Redis's error texts for a value that contains a path and for an empty value.</summary>
+    /// <summary>
+    /// The setting type of a file name without a directory. The parameters are Redis's error texts for a value that contains a path and for an empty value.
+    /// </summary>
     public static SettingType<string> FileName(string ifPath, string? ifEmpty = null) =>
         CheckedText(text => (text.Length == 0 ? ifEmpty : null) ?? (FileNameValidation.IsPlain(text) ? null : ifPath)) with
         {
@@ -168,7 +173,10 @@ internal static class SettingTypes
 
     public static SettingType<TimeSpan> Milliseconds(int min, int max) => Duration(TimeSpan.TicksPerMillisecond, "ms", min, max, null);
 
-    /// <summary>The setting type of a duration that CONFIG GET and CONFIG SET express in seconds. The HOCON configuration may allow a shorter duration than the minimum of CONFIG SET.</summary>
+    /// <summary>
+    /// The setting type of a duration that CONFIG GET and CONFIG SET express in seconds. The HOCON configuration may allow a shorter duration than the minimum
+    /// of CONFIG SET.
+    /// </summary>
     public static SettingType<TimeSpan> Seconds(int min, int? shortestMs = null) => Duration(TimeSpan.TicksPerSecond, "s", min, int.MaxValue, shortestMs);
 
     public static SettingType<TimeSpan> Minutes(int min) => Duration(TimeSpan.TicksPerMinute, "m", min, int.MaxValue, null);

@@ -11,7 +11,10 @@ public static class ShutdownOnSignal
 
     private static readonly string[] WordsOfRedis = [Default, "save", "nosave", "now", "force"];
 
-    /// <summary>All shutdown options, including Valkey's <c>safe</c> and <c>failover</c>, in the order in which CONFIG GET lists them. <c>failover</c> has no effect, because a master in a cluster always hands over its role before it stops.</summary>
+    /// <summary>
+    /// All shutdown options, including Valkey's <c>safe</c> and <c>failover</c>, in the order in which CONFIG GET lists them. <c>failover</c> has no effect,
+    /// because a master in a cluster always hands over its role before it stops.
+    /// </summary>
     private static readonly string[] Words = [.. WordsOfRedis, "safe", "failover"];
 
     /// <summary>The shutdown options currently configured for a signal.</summary>
@@ -24,7 +27,10 @@ public static class ShutdownOnSignal
         return new ShutdownOptions(save, words.Contains("now"), words.Contains("force"), Abort: false);
     }
 
-    /// <summary>Whether the shutdown options for SIGTERM or SIGINT include <c>safe</c>, which keeps the signal from stopping a master that still owns slots. The parameters are the same as for <see cref="Of"/>.</summary>
+    /// <summary>
+    /// Whether the shutdown options for SIGTERM or SIGINT include <c>safe</c>, which keeps the signal from stopping a master that still owns slots. The
+    /// parameters are the same as for <see cref="Of"/>.
+    /// </summary>
     public static bool IsSafe(ServerSettings settings, bool isInterrupt) => WordsFor(settings, isInterrupt).Contains("safe");
 
     private static string[] WordsFor(ServerSettings settings, bool isInterrupt) =>

@@ -10,7 +10,10 @@ namespace AkkaKv.Commands.Scripts;
 /// </summary>
 internal sealed class ReplicatedScripts(CommandEngine engine)
 {
-    /// <summary>Scripts from EVAL are replicated only while the script cache holds at most this many. An application that generates a new script for each call never uses EVALSHA, so it does not need them replicated.</summary>
+    /// <summary>
+    /// Scripts from EVAL are replicated only while the script cache holds at most this many. An application that generates a new script for each call never
+    /// uses EVALSHA, so it does not need them replicated.
+    /// </summary>
     private const int OfEvalMax = 1_000;
 
     private readonly CommandRow _load = engine.Table.FindServed("script|load"u8)!;

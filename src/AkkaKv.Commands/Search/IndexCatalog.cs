@@ -140,7 +140,10 @@ public sealed class IndexCatalog : IDisposable
         return entry;
     }
 
-    /// <summary>Rebuilds a search index with the given definition, which must have the same key prefixes and at least the same fields. Queries running on the index are restarted.</summary>
+    /// <summary>
+    /// Rebuilds a search index with the given definition, which must have the same key prefixes and at least the same fields. Queries running on the index are
+    /// restarted.
+    /// </summary>
     internal void Rebuild(SearchIndexCatalogEntry entry, IndexDefinition definition)
     {
         _engine.Queries.Restart(entry);

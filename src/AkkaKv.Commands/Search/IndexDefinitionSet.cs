@@ -28,7 +28,9 @@ public sealed class IndexDefinitionSet
     /// <summary>The number of search indexes in the set.</summary>
     public int Count => _indexes.Count;
 
-    /// <summary>An error message for each search index definition or search command from another server that could not be applied. At most 100 are kept.</summary>
+    /// <summary>
+    /// An error message for each search index definition or search command from another server that could not be applied. At most 100 are kept.
+    /// </summary>
     public ImmutableList<string> Losses { get; }
 
     /// <summary>
@@ -97,7 +99,9 @@ public sealed class IndexDefinitionSet
         ];
     }
 
-    /// <summary>Returns an idempotent FT._RESTORE command that creates these search indexes on a server, without rebuilding those that the server already has.</summary>
+    /// <summary>
+    /// Returns an idempotent FT._RESTORE command that creates these search indexes on a server, without rebuilding those that the server already has.
+    /// </summary>
     public OwnedArguments ToCommand(bool keepsOthers) =>
         new("FT._RESTORE"u8.ToArray(), IndexPayload.Create(Requests), (keepsOthers ? "REPLACE"u8 : "FLUSH"u8).ToArray());
 

@@ -124,7 +124,10 @@ internal sealed class IndexUpdates(CommandEngine engine)
 
     private static IEnumerable<byte[]> PrefixesOf(SearchIndexCatalogEntry entry) => entry.Definition.Prefixes.Distinct().Select(Encoding.Latin1.GetBytes);
 
-    /// <summary>Does a small amount of a search index's background work, and returns whether more remains. If memory runs out, the work pauses until the periodic timer schedules it again.</summary>
+    /// <summary>
+    /// Does a small amount of a search index's background work, and returns whether more remains. If memory runs out, the work pauses until the periodic timer
+    /// schedules it again.
+    /// </summary>
     private static bool TryWork(SearchIndexCatalogEntry entry, long nowMs)
     {
         try

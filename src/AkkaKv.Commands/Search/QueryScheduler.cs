@@ -116,7 +116,9 @@ internal sealed class QueryScheduler(CommandEngine engine)
         return hasFinished;
     }
 
-    /// <summary>Makes the running queries on a search index release it and start over on the index that replaces it. Call this before the old index is freed.</summary>
+    /// <summary>
+    /// Makes the running queries on a search index release it and start over on the index that replaces it. Call this before the old index is freed.
+    /// </summary>
     public void Restart(SearchIndexCatalogEntry entry)
     {
         foreach (RunningQuery query in _running.Select(QueryOf).Where(query => query.Entry == entry))

@@ -14,7 +14,10 @@ public sealed class ReplicatedSearchCommands
 {
     internal const string NotServed = "The command is not served";
 
-    /// <summary>The maximum number of log lines about skipped search commands. A limit is needed because a master may replicate FT.SUGADD for any number of keys, each of which would get its own line.</summary>
+    /// <summary>
+    /// The maximum number of log lines about skipped search commands. A limit is needed because a master may replicate FT.SUGADD for any number of keys, each
+    /// of which would get its own line.
+    /// </summary>
     private const int LinesMax = 1_000;
 
     private readonly CommandEngine _engine;
@@ -25,7 +28,10 @@ public sealed class ReplicatedSearchCommands
     /// <summary>Whether a command name belongs to a search module.</summary>
     public static bool IsCommand(ReadOnlySpan<byte> name) => name is [(byte)'_', .. var rest] ? HasPrefix(rest) : HasPrefix(name);
 
-    /// <summary>Builds the log message for a replicated search command that this server has skipped. The message names the index, alias, dictionary or key that the command refers to.</summary>
+    /// <summary>
+    /// Builds the log message for a replicated search command that this server has skipped. The message names the index, alias, dictionary or key that the
+    /// command refers to.
+    /// </summary>
     internal static string DescribeLoss(in Arguments command, string reason) =>
         $"The search command {IncompatibleKey.Quote(command[0])} for {IncompatibleKey.Quote(command.Count > 1 ? command[1] : [])} is left out: "
             + $"{reason.ReplaceLineEndings(" ")}";

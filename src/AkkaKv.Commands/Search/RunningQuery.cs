@@ -5,7 +5,10 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>Creates a search query's work as a sequence of short steps, between which other requests can run. Called once the search index is fully built, and again if the index is replaced while the query runs.</summary>
+/// <summary>
+/// Creates a search query's work as a sequence of short steps, between which other requests can run. Called once the search index is fully built, and again if
+/// the index is replaced while the query runs.
+/// </summary>
 /// <param name="reply">The writer for the query's reply; it is empty each time the query starts.</param>
 /// <param name="nowMs">The current time in Unix milliseconds.</param>
 internal delegate IEnumerable<WorkStep> QuerySteps(ReplyWriter reply, long nowMs);

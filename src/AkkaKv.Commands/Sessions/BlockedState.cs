@@ -15,7 +15,9 @@ public abstract record BlockedState
     internal LinkedListNode<ClientSession>? ListNode { get; set; }
 }
 
-/// <summary>The state of a session whose request has been delayed before execution, for example by CLIENT PAUSE. The request runs when the reason for the delay ends.</summary>
+/// <summary>
+/// The state of a session whose request has been delayed before execution, for example by CLIENT PAUSE. The request runs when the reason for the delay ends.
+/// </summary>
 public abstract record HeldBackRequest(OwnedArguments Request) : BlockedState
 {
     /// <inheritdoc/>

@@ -49,7 +49,10 @@ public sealed class ClientSession
         Reply = new ReplyWriter(Output);
     }
 
-    /// <summary>Raised when a session whose command returned <see cref="ExecutionResult.Blocked"/> can execute requests again. The blocked command's reply is already in the output buffer.</summary>
+    /// <summary>
+    /// Raised when a session whose command returned <see cref="ExecutionResult.Blocked"/> can execute requests again. The blocked command's reply is already in
+    /// the output buffer.
+    /// </summary>
     public event Action<ClientSession>? Unblocked;
 
     /// <summary>The client id, which is never reused while the process runs. A router's clients have ids that the router assigns.</summary>
@@ -84,7 +87,9 @@ public sealed class ClientSession
     /// <summary>Whether the client had a write refused with READONLY.</summary>
     internal bool WantedMaster { get; set; }
 
-    /// <summary>Whether the client connected while this server was still the master. Its requests are forwarded to the new master until the client becomes idle.</summary>
+    /// <summary>
+    /// Whether the client connected while this server was still the master. Its requests are forwarded to the new master until the client becomes idle.
+    /// </summary>
     internal bool IsFromFormerTerm { get; set; }
 
     /// <summary>Whether the connection belongs to a sentinel, judging by its name.</summary>
@@ -130,7 +135,9 @@ public sealed class ClientSession
         }
     }
 
-    /// <summary>The session's command table, with <c>rename-command</c> applied. Commands replicated from a master or loaded from a file use the original names.</summary>
+    /// <summary>
+    /// The session's command table, with <c>rename-command</c> applied. Commands replicated from a master or loaded from a file use the original names.
+    /// </summary>
     internal CommandTable Commands { get; set; } = CommandTable.Default;
 
     /// <summary>The selected database.</summary>
@@ -160,7 +167,10 @@ public sealed class ClientSession
     /// <summary>Whether the session has executed a command whose reply may reveal data. Refused commands do not count. The host resets it.</summary>
     public bool HasTouchedData { get; set; }
 
-    /// <summary>Whether the session has executed a command whose reply may reveal data. Unlike <see cref="HasTouchedData"/>, EXEC itself does not count, because a sentinel uses a transaction to change a node's role.</summary>
+    /// <summary>
+    /// Whether the session has executed a command whose reply may reveal data. Unlike <see cref="HasTouchedData"/>, EXEC itself does not count, because a
+    /// sentinel uses a transaction to change a node's role.
+    /// </summary>
     public bool HasRunDataCommand { get; set; }
 
     /// <summary>The effects on data of the session's commands since the host last reset this property.</summary>
@@ -202,7 +212,10 @@ public sealed class ClientSession
     /// <summary>CLIENT IMPORT-SOURCE: in <c>import-mode</c> this client replays another server's commands, and that server decides what has expired.</summary>
     internal bool IsImportSource { get; set; }
 
-    /// <summary>Whether the client has declared with CLIENT CAPA replay that it imports data by replaying a replication stream. Its commands may then have effects that ordinary clients cannot cause.</summary>
+    /// <summary>
+    /// Whether the client has declared with CLIENT CAPA replay that it imports data by replaying a replication stream. Its commands may then have effects that
+    /// ordinary clients cannot cause.
+    /// </summary>
     internal bool ReplaysStream { get; set; }
 
     /// <summary>
@@ -232,7 +245,9 @@ public sealed class ClientSession
     /// <summary>Whether the session's replies are dropped, as on the link from a master or after CLIENT REPLY OFF or SKIP.</summary>
     internal bool IsMuted => Kind == SessionKind.Master || ReplyMode != ReplyMode.On;
 
-    /// <summary>Decides whether the request that is about to run gets a reply. CLIENT REPLY SKIP applies only to the next command, even if that is another CLIENT REPLY.</summary>
+    /// <summary>
+    /// Decides whether the request that is about to run gets a reply. CLIENT REPLY SKIP applies only to the next command, even if that is another CLIENT REPLY.
+    /// </summary>
     internal void BeginReply()
     {
         Reply.Muted = IsMuted;
@@ -242,7 +257,9 @@ public sealed class ClientSession
         }
     }
 
-    /// <summary>Re-arms CLIENT REPLY SKIP if the current request has used it up, because that request is postponed and will be executed again from the start.</summary>
+    /// <summary>
+    /// Re-arms CLIENT REPLY SKIP if the current request has used it up, because that request is postponed and will be executed again from the start.
+    /// </summary>
     internal void PostponeReply()
     {
         if (Reply.Muted && ReplyMode == ReplyMode.On)

@@ -3,7 +3,10 @@ namespace AkkaKv.Commands.Sessions;
 /// <summary>Recent disconnects and user changes, from which a reconnecting router learns whether its client may continue.</summary>
 public sealed class RouterReconnectHistory(CommandEngine engine)
 {
-    /// <summary>How many ids of deliberately disconnected clients are remembered. A router asks about a closed connection within milliseconds, so only the newest ids are needed.</summary>
+    /// <summary>
+    /// How many ids of deliberately disconnected clients are remembered. A router asks about a closed connection within milliseconds, so only the newest ids
+    /// are needed.
+    /// </summary>
     private const int DismissedMax = 100_000;
 
     private readonly HashSet<long> _dismissed = [];

@@ -46,7 +46,10 @@ public sealed class SessionClosing(CommandEngine engine)
         session.Host.Abort(reason);
     }
 
-    /// <summary>Closes a connection like <see cref="Abort"/>. If the client came through a router, the router is told that the close is deliberate, so that it does not reconnect on the client's behalf.</summary>
+    /// <summary>
+    /// Closes a connection like <see cref="Abort"/>. If the client came through a router, the router is told that the close is deliberate, so that it does not
+    /// reconnect on the client's behalf.
+    /// </summary>
     internal void Dismiss(ClientSession session, string reason)
     {
         engine.Routers.Dismiss(session);

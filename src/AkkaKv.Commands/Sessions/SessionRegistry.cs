@@ -34,7 +34,10 @@ public sealed class SessionRegistry
         return session;
     }
 
-    /// <summary>Changes a session's client id. Returns false if the new id is taken, or if the session uses CLIENT TRACKING, whose table may already refer to the old id.</summary>
+    /// <summary>
+    /// Changes a session's client id. Returns false if the new id is taken, or if the session uses CLIENT TRACKING, whose table may already refer to the old
+    /// id.
+    /// </summary>
     internal bool TryRename(ClientSession session, long id)
     {
         if (session.Id != id && (session.Tracking is not null || !_sessions.TryAdd(id, session)))

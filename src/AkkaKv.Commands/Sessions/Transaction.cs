@@ -28,7 +28,9 @@ public sealed class Transaction
 
     /// <summary>Adds a command to the transaction's queue.</summary>
     /// <param name="row">The command's row in the command table.</param>
-    /// <param name="flags">The command flags that apply to this request. For a script these may be flags that the script declares, which then also apply to EXEC, as in Redis.</param>
+    /// <param name="flags">
+    /// The command flags that apply to this request. For a script these may be flags that the script declares, which then also apply to EXEC, as in Redis.
+    /// </param>
     /// <param name="request">The request to queue, which is copied.</param>
     internal void Add(CommandRow row, CommandFlags flags, in Arguments request)
     {

@@ -14,7 +14,9 @@ internal readonly record struct CommandCallCost(long Nanoseconds, long RequestBy
 
     private const int LineEndBytes = 2;
 
-    /// <summary>The size in bytes of a request in RESP array encoding, even if the client sent it as an inline command or it arrived in several reads.</summary>
+    /// <summary>
+    /// The size in bytes of a request in RESP array encoding, even if the client sent it as an inline command or it arrived in several reads.
+    /// </summary>
     public static long SizeOf(in Arguments request) => request.RawLength is > 0 and int length ? length : EncodedSize(request);
 
     [MethodImpl(MethodImplOptions.NoInlining)]

@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Statistics;
 
 /// <summary>Records each command once in the statistics, the command logs and the hot keys.</summary>
-/// <remarks>A command that blocks on keys runs once before and once after its wait, and is recorded with the sum of both times when it replies. Redis 7.0 counts the call when it blocks, and logs nothing after a timeout. Redis 8.8 counts and logs the call when the wait ends, for whatever reason.</remarks>
+/// <remarks>
+/// A command that blocks on keys runs once before and once after its wait, and is recorded with the sum of both times when it replies. Redis 7.0 counts the
+/// call when it blocks, and logs nothing after a timeout. Redis 8.8 counts and logs the call when the wait ends, for whatever reason.
+/// </remarks>
 internal sealed class CommandCallRecorder(CommandEngine engine)
 {
     private readonly ServerSettings _settings = engine.Settings;
@@ -36,7 +39,9 @@ internal sealed class CommandCallRecorder(CommandEngine engine)
         }
     }
 
-    /// <summary>Records the statistics of a blocked command that has now replied. <paramref name="nanoseconds"/> is its execution time after the wait.</summary>
+    /// <summary>
+    /// Records the statistics of a blocked command that has now replied. <paramref name="nanoseconds"/> is its execution time after the wait.
+    /// </summary>
     public void EndedWait(ClientSession session, BlockedOnKeys wait, long nanoseconds, long replyBytes, bool failed, long nowMs)
     {
         Arguments request = wait.Request.View;

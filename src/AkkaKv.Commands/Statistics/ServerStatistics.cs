@@ -56,7 +56,10 @@ public sealed class ServerStatistics
     /// <summary>Clients other than replicas that were disconnected because of <c>client-output-buffer-limit</c>.</summary>
     public long OutputLimitDisconnections { get; set; }
 
-    /// <summary>The values of the network, replication and file counters at the last CONFIG RESETSTAT. These counters cannot be reset, so the values serve as a baseline.</summary>
+    /// <summary>
+    /// The values of the network, replication and file counters at the last CONFIG RESETSTAT. These counters cannot be reset, so the values serve as a
+    /// baseline.
+    /// </summary>
     internal NonResettableCounters OutsideAtReset { get; private set; }
 
     /// <summary>The number of error replies sent.</summary>
@@ -132,7 +135,10 @@ public sealed class ServerStatistics
         CommandsProcessed++;
     }
 
-    /// <summary>Adds to a command's statistics the time spent serving it after it was unblocked, and whether it failed. The call itself was counted when the command blocked.</summary>
+    /// <summary>
+    /// Adds to a command's statistics the time spent serving it after it was unblocked, and whether it failed. The call itself was counted when the command
+    /// blocked.
+    /// </summary>
     internal void RecordServed(CommandRow row, long nanoseconds, bool failed)
     {
         ref CommandStatistics command = ref _commands[row.Id];

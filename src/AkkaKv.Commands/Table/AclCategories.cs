@@ -105,6 +105,8 @@ public static class AclCategoryNames
     /// <summary>Finds an ACL category by name, ignoring case; <see cref="AclCategories.None"/> if there is none.</summary>
     public static AclCategories Find(string name) => All.FirstOrDefault(pair => pair.Name.Equals(name, StringComparison.OrdinalIgnoreCase)).Category;
 
-    /// <summary>Whether the ACL category comes from a module in Redis, rather than from the core server. Module categories come last in the enumeration.</summary>
+    /// <summary>
+    /// Whether the ACL category comes from a module in Redis, rather than from the core server. Module categories come last in the enumeration.
+    /// </summary>
     public static bool IsOfModule(AclCategories category) => category > AclCategories.Scripting;
 }

@@ -69,7 +69,9 @@ public sealed class BuiltInModule
     /// <summary>The module's options as INFO shows them.</summary>
     public required string Options { get; init; }
 
-    /// <summary>The command that was added to the module most recently. A server that knows this command supports all of the module's types and write commands.</summary>
+    /// <summary>
+    /// The command that was added to the module most recently. A server that knows this command supports all of the module's types and write commands.
+    /// </summary>
     public required string NewestCommand { get; init; }
 
     /// <summary>The arguments that the module accepts on its <c>loadmodule</c> line, each with the name of the configuration parameter that it sets.</summary>

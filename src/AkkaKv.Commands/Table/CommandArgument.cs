@@ -11,7 +11,10 @@ public sealed record CommandArgument
     /// <summary>The argument's type, as COMMAND DOCS names it.</summary>
     public required string Type { get; init; }
 
-    /// <summary>The keyword that precedes the argument's value, such as EX, or that is the whole argument; null if there is none. An empty keyword stands for the literal argument <c>""</c>.</summary>
+    /// <summary>
+    /// The keyword that precedes the argument's value, such as EX, or that is the whole argument; null if there is none. An empty keyword stands for the
+    /// literal argument <c>""</c>.
+    /// </summary>
     public string? Token { get; init; }
 
     /// <summary>The index of the key specification that finds this argument; -1 if it is not a key.</summary>

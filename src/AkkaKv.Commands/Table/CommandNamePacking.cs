@@ -6,7 +6,10 @@ namespace AkkaKv.Commands.Table;
 /// <summary>Packs a command's name into one 64-bit integer, so that looking it up needs no loop over its letters.</summary>
 internal static class CommandNamePacking
 {
-    /// <summary>The longest command name that fits entirely into its packed 64-bit form. Two names up to this length are equal, ignoring case, if their lengths and packed forms are equal.</summary>
+    /// <summary>
+    /// The longest command name that fits entirely into its packed 64-bit form. Two names up to this length are equal, ignoring case, if their lengths and
+    /// packed forms are equal.
+    /// </summary>
     public const int WholeLengthMax = sizeof(ulong);
 
     private const ulong EachByte = 0x0101010101010101;

@@ -53,7 +53,10 @@ public sealed class CommandRow
     /// <summary>Whether the reply may reveal data. On a shard with a quorum, such a reply waits until a majority has that data.</summary>
     public bool MayRevealData { get; }
 
-    /// <summary>Whether the command's reply may reveal stored data. Unlike <see cref="MayRevealData"/>, this is false for EXEC, because a transaction might consist solely of administrative commands.</summary>
+    /// <summary>
+    /// Whether the command's reply may reveal stored data. Unlike <see cref="MayRevealData"/>, this is false for EXEC, because a transaction might consist
+    /// solely of administrative commands.
+    /// </summary>
     internal bool IsDataCommand { get; }
 
     /// <summary>The rule that says with which options this write command can safely be executed twice.</summary>

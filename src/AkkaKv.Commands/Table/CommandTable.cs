@@ -98,7 +98,10 @@ public sealed class CommandTable
         return new CommandTable([.. groups]);
     }
 
-    /// <summary>Returns a copy of the command table with one command renamed (<c>rename-command</c>). Only the lookup name changes, so errors, statistics and ACL rules keep the original name.</summary>
+    /// <summary>
+    /// Returns a copy of the command table with one command renamed (<c>rename-command</c>). Only the lookup name changes, so errors, statistics and ACL rules
+    /// keep the original name.
+    /// </summary>
     /// <param name="row">The command to rename.</param>
     /// <param name="name">The new ASCII name, which must be unused; empty disables the command.</param>
     public CommandTable Renamed(CommandRow row, string name) => new(this, row, Encoding.ASCII.GetBytes(name));
@@ -133,7 +136,9 @@ public sealed class CommandTable
         }
     }
 
-    /// <summary>Finds the command table row for a request's command, or for its subcommand if it has one; null if this server does not offer the command.</summary>
+    /// <summary>
+    /// Finds the command table row for a request's command, or for its subcommand if it has one; null if this server does not offer the command.
+    /// </summary>
     public CommandRow? FindForCall(in Protocol.Arguments request)
     {
         CommandRow? row = Find(request[0]);

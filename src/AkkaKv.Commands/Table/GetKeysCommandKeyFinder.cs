@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>Finds a request's keys for COMMAND GETKEYS. The request is not executed and may be malformed. If it does not match the command's key specifications, the key count is parsed leniently, like C's atoi, as in Redis: <c>SINTERCARD 1.5 a</c> has one key.</summary>
+/// <summary>
+/// Finds a request's keys for COMMAND GETKEYS. The request is not executed and may be malformed. If it does not match the command's key specifications, the key
+/// count is parsed leniently, like C's atoi, as in Redis: <c>SINTERCARD 1.5 a</c> has one key.
+/// </summary>
 internal static class GetKeysCommandKeyFinder
 {
     /// <summary>A placeholder key specification without flags, for keys of which it is unknown whether the command reads or writes them.</summary>

@@ -8,7 +8,10 @@ namespace AkkaKv.Commands.Table;
 /// <summary>Finds the keys of a request by its command's key specifications.</summary>
 public static class KeyExtraction
 {
-    /// <summary>Finds the argument positions of the keys in <paramref name="request"/>, each with the key specification that matched it. Returns false if the request does not fit one of its command's key specifications, which makes it invalid.</summary>
+    /// <summary>
+    /// Finds the argument positions of the keys in <paramref name="request"/>, each with the key specification that matched it. Returns false if the request
+    /// does not fit one of its command's key specifications, which makes it invalid.
+    /// </summary>
     /// <param name="row">The request's row in the command table.</param>
     /// <param name="request">The request whose keys are to be found.</param>
     /// <param name="keys">Receives the argument positions of the keys.</param>
@@ -30,7 +33,8 @@ public static class KeyExtraction
 
             if (spec.Begin is KeyStartUnknown)
             {
-                // SORT's destination cannot be found by searching for the keyword STORE, because a pattern may be that word too. The keys that BY and GET patterns produce are not arguments, so they are not listed.
+                // SORT's destination cannot be found by searching for the keyword STORE, because a pattern may be that word too. The keys that BY and GET
+                // patterns produce are not arguments, so they are not listed.
                 int target = row.Name == "sort" && spec.Flags.StartsWith("OW", StringComparison.Ordinal) ? SortRequest.FindTarget(request) : 0;
                 if (target > 0)
                 {

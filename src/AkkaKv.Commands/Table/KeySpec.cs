@@ -26,7 +26,10 @@ public sealed record KeySpec
     public static KeySpec Range(string flags, int first, int last = 0, int step = 1, int limit = 0) =>
         new() { Flags = flags, Begin = new KeyStartAtPosition(first), Find = new KeyRange(last, step, limit) };
 
-    /// <summary>Creates a key specification for a command that has a key count argument, such as EVAL's numkeys. The count is at position <paramref name="first"/> + <paramref name="numberIndex"/>.</summary>
+    /// <summary>
+    /// Creates a key specification for a command that has a key count argument, such as EVAL's numkeys. The count is at position <paramref name="first"/> +
+    /// <paramref name="numberIndex"/>.
+    /// </summary>
     public static KeySpec Counted(string flags, int first, int numberIndex, int firstKey, int step) =>
         new() { Flags = flags, Begin = new KeyStartAtPosition(first), Find = new KeyCount(numberIndex, firstKey, step) };
 

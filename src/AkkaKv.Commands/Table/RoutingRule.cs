@@ -154,7 +154,9 @@ public enum RouterAction
     Internal,
 }
 
-/// <summary>Finds a key of a multi-key request whose arguments are so malformed that any shard would reject them. Returns its zero-based index among the keys, or -1.</summary>
+/// <summary>
+/// Finds a key of a multi-key request whose arguments are so malformed that any shard would reject them. Returns its zero-based index among the keys, or -1.
+/// </summary>
 public delegate int MalformedKeyFinder(in Arguments request);
 
 /// <summary>What a router does with a command.</summary>
@@ -168,7 +170,10 @@ public sealed record RoutingRule(RoutingTarget To, ReplyMergeMode Merge = ReplyM
     /// <summary>Whether a command that is sent to several shards changes their state.</summary>
     public bool Changes { get; init; }
 
-    /// <summary>A check that the router runs before it splits a multi-key write across shards. If a key has malformed arguments, only the sub-request with that key is sent, so the client gets the error and no shard changes.</summary>
+    /// <summary>
+    /// A check that the router runs before it splits a multi-key write across shards. If a key has malformed arguments, only the sub-request with that key is
+    /// sent, so the client gets the error and no shard changes.
+    /// </summary>
     public MalformedKeyFinder? FindMalformedKey { get; init; }
 
     /// <summary>The error text for a refused command.</summary>

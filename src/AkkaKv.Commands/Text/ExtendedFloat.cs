@@ -54,7 +54,10 @@ public readonly struct ExtendedFloat
         return Round(negative, quotient, (int)-shift, !remainder.IsZero);
     }
 
-    /// <summary>Rounds magnitude * 2^exponent to the nearest 80-bit floating point number. <paramref name="more"/> is the sticky bit: true if non-zero low bits were already dropped from the magnitude.</summary>
+    /// <summary>
+    /// Rounds magnitude * 2^exponent to the nearest 80-bit floating point number. <paramref name="more"/> is the sticky bit: true if non-zero low bits were
+    /// already dropped from the magnitude.
+    /// </summary>
     internal static ExtendedFloat Round(bool negative, BigInteger magnitude, int exponent, bool more)
     {
         if (magnitude.IsZero)
@@ -87,7 +90,9 @@ public readonly struct ExtendedFloat
         return exponent > MaxExponent ? Infinity(negative) : new ExtendedFloat(negative, (ulong)magnitude, exponent);
     }
 
-    /// <summary>Adds two 80-bit floating point numbers and rounds the result, which is infinite on overflow. The caller must reject infinite operands.</summary>
+    /// <summary>
+    /// Adds two 80-bit floating point numbers and rounds the result, which is infinite on overflow. The caller must reject infinite operands.
+    /// </summary>
     public static ExtendedFloat operator +(ExtendedFloat left, ExtendedFloat right)
     {
         if (left.IsInfinite || right.IsInfinite)
@@ -143,7 +148,9 @@ public readonly struct ExtendedFloat
         return System.Text.Encoding.ASCII.GetBytes(_negative && text != "0" ? "-" + text : text);
     }
 
-    /// <summary>Multiplies this number by 1000 in 80-bit floating point, then rounds the product up to an integer. Returns false if the result does not fit in 64 bits.</summary>
+    /// <summary>
+    /// Multiplies this number by 1000 in 80-bit floating point, then rounds the product up to an integer. Returns false if the result does not fit in 64 bits.
+    /// </summary>
     public bool TryGetThousandfoldCeiling(out long value)
     {
         ExtendedFloat product = Round(_negative, new BigInteger(_mantissa) * 1000, _exponent, false);

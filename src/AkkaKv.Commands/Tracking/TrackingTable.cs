@@ -12,7 +12,8 @@ namespace AkkaKv.Commands.Tracking;
 /// </summary>
 public sealed class TrackingTable
 {
-    // The most tracked keys that are invalidated in one pass when there are more than tracking-table-max-keys. Each pass scans the tracking table from its start.
+    // The most tracked keys that are invalidated in one pass when there are more than tracking-table-max-keys. Each pass scans the tracking table from its
+    // start.
     private const int DropsPerRound = 128;
 
     // The estimated managed memory, in bytes, for each key tracked for client-side caching, and for each connection that has read such a key.
@@ -111,7 +112,10 @@ public sealed class TrackingTable
         }
     }
 
-    /// <summary>Tells the clients that may have cached a key that it was changed or removed. <paramref name="by"/> is the session that changed it; null for expiry and eviction.</summary>
+    /// <summary>
+    /// Tells the clients that may have cached a key that it was changed or removed. <paramref name="by"/> is the session that changed it; null for expiry and
+    /// eviction.
+    /// </summary>
     internal void Invalidate(ClientSession? by, ReadOnlySpan<byte> key)
     {
         if (ClientCount == 0 && _readers.Count == 0)

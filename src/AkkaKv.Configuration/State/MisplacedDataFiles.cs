@@ -24,7 +24,8 @@ internal static class MisplacedDataFiles
             return;
         }
 
-        // If CONFIG SET dir and CONFIG REWRITE have chosen another data directory, it must exist. Otherwise a node whose disk is not mounted would start as if it had no data.
+        // If CONFIG SET dir and CONFIG REWRITE have chosen another data directory, it must exist. Otherwise a node whose disk is not mounted would start as if
+        // it had no data.
         if (settings.Parameters.FirstOrDefault(parameter => parameter.Name == "dir").Value is { } elsewhere)
         {
             if (!disk.DirectoryExists(elsewhere))
@@ -46,7 +47,8 @@ internal static class MisplacedDataFiles
         ];
         if (given.Count > 0 && own.Count == 0 && others.Length == 0 && settings.Replication.ReplicaOf is null && !settings.Cluster.Enabled)
         {
-            // Start with the data that the node will load (the append-only files if appendonly is on, otherwise the RDB file), so that the next start finds it even if copying is interrupted.
+            // Start with the data that the node will load (the append-only files if appendonly is on, otherwise the RDB file), so that the next start finds it
+            // even if copying is interrupted.
             Copy(disk, settings.DataDir, directory, given.OrderBy(name => name == settings.Get(Setting.DbFileName) == settings.Get(Setting.AppendOnly)));
             NodeLog.DataTaken(log, string.Join(", ", given), settings.DataDir, directory);
             own = given;
@@ -67,7 +69,10 @@ internal static class MisplacedDataFiles
         }
     }
 
-    /// <summary>Copies data files into the node's directory. They are not moved, because the operator may need the originals. Each copy gets its final name only when it is complete.</summary>
+    /// <summary>
+    /// Copies data files into the node's directory. They are not moved, because the operator may need the originals. Each copy gets its final name only when it
+    /// is complete.
+    /// </summary>
     private static void Copy(IDisk disk, string from, string to, IEnumerable<string> names)
     {
         try

@@ -52,7 +52,10 @@ internal sealed partial record NodeDirectoryInfo(string Folder, string? Address)
         }
     }
 
-    /// <summary>Reads the address of the process that owns a node directory. If the directory has no address file, its name is taken as the address if it looks like one, and otherwise as the process's name.</summary>
+    /// <summary>
+    /// Reads the address of the process that owns a node directory. If the directory has no address file, its name is taken as the address if it looks like
+    /// one, and otherwise as the process's name.
+    /// </summary>
     public static NodeDirectoryInfo Of(IDisk disk, string directory)
     {
         var folder = Path.GetFileName(directory);

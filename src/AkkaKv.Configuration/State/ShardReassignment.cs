@@ -7,7 +7,10 @@ namespace AkkaKv.Configuration.State;
 /// <summary>Writes a node's new shard or cluster to its files between two runs of the node, while no actor uses its directory.</summary>
 internal static class ShardReassignment
 {
-    /// <summary>If the node stopped in order to join a cluster or change its shard, saves that change to disk and returns the node's and the shard's names for the log. Otherwise returns null.</summary>
+    /// <summary>
+    /// If the node stopped in order to join a cluster or change its shard, saves that change to disk and returns the node's and the shard's names for the log.
+    /// Otherwise returns null.
+    /// </summary>
     public static (string Node, string Shard)? Record(IDisk disk, NodeStopResult outcome, NodeSettings settings)
     {
         if (outcome.Membership is { } membership)

@@ -25,7 +25,10 @@ internal sealed class StateDirectory : IDisposable
 
     private static readonly TimeSpan ChoosingTimeMax = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long a starting node waits before it takes over a data directory last used by a process on another port, because that process may be about to start too.</summary>
+    /// <summary>
+    /// How long a starting node waits before it takes over a data directory last used by a process on another port, because that process may be about to start
+    /// too.
+    /// </summary>
     private static readonly TimeSpan OwnerTimeMax = TimeSpan.FromSeconds(1);
 
     /// <summary>The name of the lock file in a directory that may also contain other files.</summary>
@@ -39,7 +42,11 @@ internal sealed class StateDirectory : IDisposable
     /// <summary>Whether another process keeps its files in the same directory. If both save an RDB file of the same name, the last one wins.</summary>
     public bool IsShared => _lock is null;
 
-    /// <summary>Creates the node's state directory if it is missing, checks that it is writable, fsyncs its contents, and locks it until the result is disposed. Returns null if the node should now use a different directory. The caller must then reload the configuration, because part of it is stored in the state directory.</summary>
+    /// <summary>
+    /// Creates the node's state directory if it is missing, checks that it is writable, fsyncs its contents, and locks it until the result is disposed. Returns
+    /// null if the node should now use a different directory. The caller must then reload the configuration, because part of it is stored in the state
+    /// directory.
+    /// </summary>
     /// <exception cref="NodeStartException">The directory cannot be created or written, or another process has locked it.</exception>
     public static StateDirectory? Open(Machine machine, NodeSettings settings)
     {

@@ -4,12 +4,19 @@ using AkkaKv.Settings;
 namespace AkkaKv.Configuration.State;
 
 /// <summary>Which directory below <c>data-dir</c> a process keeps its files in.</summary>
-/// <remarks>A process with a configured name uses the directory of that name. A process without a name is identified by its address, yet must find its files after the address changes: a container gets a new address at every start, and a port may be reconfigured. Several processes may share <c>data-dir</c>, and must never open each other's files. A process therefore takes over the directory of another address only if that directory is the only candidate and no process has it open. If the port differs, the process must also not be configured as a replica, because its master's data would replace the files.</remarks>
+/// <remarks>
+/// A process with a configured name uses the directory of that name. A process without a name is identified by its address, yet must find its files after the
+/// address changes: a container gets a new address at every start, and a port may be reconfigured. Several processes may share <c>data-dir</c>, and must never
+/// open each other's files. A process therefore takes over the directory of another address only if that directory is the only candidate and no process has it
+/// open. If the port differs, the process must also not be configured as a replica, because its master's data would replace the files.
+/// </remarks>
 /// <param name="Folder">The directory's name.</param>
 /// <param name="Before">The address of the process that last used the directory, if that address was different.</param>
 internal sealed record StateDirectoryChoice(string Folder, string? Before = null)
 {
-    /// <summary>Whether the state directory was last used by a process with a different port. If so, that process may be about to start again and need the directory.</summary>
+    /// <summary>
+    /// Whether the state directory was last used by a process with a different port. If so, that process may be about to start again and need the directory.
+    /// </summary>
     public bool HasOtherPort(NodeSettings settings) => Before is not null && NodeDirectoryInfo.PortOf(Before) != NodeDirectoryInfo.PortOf(settings.Name);
 
     /// <summary>Chooses the directory for a process, without changing anything on the disk.</summary>

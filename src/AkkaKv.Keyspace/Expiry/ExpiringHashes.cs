@@ -56,7 +56,9 @@ internal sealed unsafe class ExpiringHashes : IDisposable
         }
     }
 
-    /// <summary>Postpones the expiry of a hash's fields by sorting the hash after all others in the expiry index, until <see cref="Set"/> is called for it.</summary>
+    /// <summary>
+    /// Postpones the expiry of a hash's fields by sorting the hash after all others in the expiry index, until <see cref="Set"/> is called for it.
+    /// </summary>
     public void Defer(ReadOnlySpan<byte> key) => Set(key, DeferredMs);
 
     /// <summary>Gets the key of a hash whose field expiry was deferred; false if there is none.</summary>

@@ -79,7 +79,10 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         GiveBackRoom();
     }
 
-    /// <summary>Postpones the expiration of a key by sorting it in the expiry index as if it never expired. The key's entry keeps its real expiry time, so a postponed key is recognized by the mismatch with the time in the index.</summary>
+    /// <summary>
+    /// Postpones the expiration of a key by sorting it in the expiry index as if it never expired. The key's entry keeps its real expiry time, so a postponed
+    /// key is recognized by the mismatch with the time in the index.
+    /// </summary>
     public void Defer(EntryBlock entry)
     {
         AssertHas(entry);
@@ -92,7 +95,10 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         SiftDown(entry.ExpiryPosition, new ExpiryHeapNode { ExpireAtMs = long.MaxValue, Entry = entry });
     }
 
-    /// <summary>Scans the next <paramref name="positions"/> entries of the expiry index, and makes keys whose expiration was postponed eligible to expire again. Returns false if no key's expiration was postponed.</summary>
+    /// <summary>
+    /// Scans the next <paramref name="positions"/> entries of the expiry index, and makes keys whose expiration was postponed eligible to expire again. Returns
+    /// false if no key's expiration was postponed.
+    /// </summary>
     public bool ResumeSome(int positions)
     {
         if (_deferredCount == 0)
@@ -117,7 +123,10 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         return true;
     }
 
-    /// <summary>Replaces <paramref name="entry"/> in the expiry index with <paramref name="successor"/>, which takes over the expiry time and must have been allocated with room for it.</summary>
+    /// <summary>
+    /// Replaces <paramref name="entry"/> in the expiry index with <paramref name="successor"/>, which takes over the expiry time and must have been allocated
+    /// with room for it.
+    /// </summary>
     public void Replace(EntryBlock entry, EntryBlock successor)
     {
         AssertHas(entry);
@@ -291,7 +300,8 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
 
     private void GiveBackRoom()
     {
-        // Free the expiry index's last page only when half of the page before it is empty too. This avoids repeated allocation and freeing when the entry count hovers around a page boundary.
+        // Free the expiry index's last page only when half of the page before it is empty too. This avoids repeated allocation and freeing when the entry count
+        // hovers around a page boundary.
         if (_pages.Count > 1 && Count < ((long)(_pages.Count - 1) << PageShift) - (EntriesPerPage / 2))
         {
             RemoveLastPage();

@@ -80,7 +80,10 @@ public readonly record struct GeoCell(ulong Bits, int Step)
         return new GeoCell(longitude | latitude, Step);
     }
 
-    /// <summary>Adds 1 to or subtracts 1 from one coordinate of an interleaved geohash. The other coordinate's bits are temporarily set to 1, so that a carry propagates across them.</summary>
+    /// <summary>
+    /// Adds 1 to or subtracts 1 from one coordinate of an interleaved geohash. The other coordinate's bits are temporarily set to 1, so that a carry propagates
+    /// across them.
+    /// </summary>
     private static ulong Move(ulong own, ulong others, ulong mask, int by) => by switch
     {
         0 => own,

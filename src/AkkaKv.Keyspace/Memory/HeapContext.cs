@@ -20,7 +20,9 @@ internal sealed class HeapContext(MemorySource source, MemoryReserve? reserve = 
     /// <summary>The initial LRU or LFU eviction data of newly created keys.</summary>
     public uint NewEntryClock { get; set; }
 
-    /// <summary>The receive buffer of a large value from a client, which the store may adopt instead of copying the value; see <see cref="Store.Offered"/>.</summary>
+    /// <summary>
+    /// The receive buffer of a large value from a client, which the store may adopt instead of copying the value; see <see cref="Store.Offered"/>.
+    /// </summary>
     public LargeValueReceiveBuffer? Offered { get; set; }
 
     /// <summary>

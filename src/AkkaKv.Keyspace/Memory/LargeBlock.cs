@@ -69,7 +69,10 @@ internal unsafe struct LargeBlock
     /// <summary>Adds a reference to a large memory block. Each holder releases its reference with <c>Free</c>, as the block's owner does.</summary>
     public static void Share(LargeBlock* block) => Interlocked.Increment(ref block->_others);
 
-    /// <summary>Whether a reader holds a reference to the memory block, in which case the block must not be modified. Once false, this stays false until the block's owner shares it again.</summary>
+    /// <summary>
+    /// Whether a reader holds a reference to the memory block, in which case the block must not be modified. Once false, this stays false until the block's
+    /// owner shares it again.
+    /// </summary>
     public static bool IsShared(LargeBlock* block) => Volatile.Read(ref block->_others) != 0;
 
     /// <summary>Releases one reference to a large memory block that is in no heap's list, and frees the block if that was the last reference.</summary>

@@ -27,7 +27,9 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
     /// <summary>The low-water mark of cached bytes since the last release, which is the amount that the cache did not need.</summary>
     private nuint _leastBytes;
 
-    /// <summary>Rounds a requested <paramref name="size"/> up to the block size that is allocated. The extra pages use no physical memory until they are touched.</summary>
+    /// <summary>
+    /// Rounds a requested <paramref name="size"/> up to the block size that is allocated. The extra pages use no physical memory until they are touched.
+    /// </summary>
     public static nuint RoundUp(nuint size)
     {
         if (size < SizeMin)
@@ -110,7 +112,10 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
         source.Free(block);
     }
 
-    /// <summary>Frees an eighth of the cached bytes that have stayed unused since the last call, largest blocks first, on the thread pool. Call this method a few times a second.</summary>
+    /// <summary>
+    /// Frees an eighth of the cached bytes that have stayed unused since the last call, largest blocks first, on the thread pool. Call this method a few times
+    /// a second.
+    /// </summary>
     public void ReleaseSome()
     {
         if (_bytes == 0)

@@ -30,7 +30,10 @@ internal sealed unsafe class MemoryCompaction(Database database)
     /// <summary>The number of blocks that compaction has examined and not moved.</summary>
     public long Kept { get; private set; }
 
-    /// <summary>Continues memory compaction until about <paramref name="budget"/> allocations have been examined. Returns true when a pass through the database is complete.</summary>
+    /// <summary>
+    /// Continues memory compaction until about <paramref name="budget"/> allocations have been examined. Returns true when a pass through the database is
+    /// complete.
+    /// </summary>
     public bool Continue(ref int budget)
     {
         if (database.Contents != _contents || (_cursor == 0 && _largeValues.Count == 0))

@@ -43,7 +43,10 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>Bytes of the heap in use: blocks at their full size, headers of pages and blocks, and tables.</summary>
     public long UsedBytes { get; private set; }
 
-    /// <summary>The initial "visited" bits of a new key's entry, one bit per snapshot. They are set so that every running snapshot treats the new key as already visited and skips it.</summary>
+    /// <summary>
+    /// The initial "visited" bits of a new key's entry, one bit per snapshot. They are set so that every running snapshot treats the new key as already visited
+    /// and skips it.
+    /// </summary>
     public byte EntryMarks { get; set; }
 
     /// <summary>The initial LRU or LFU eviction data of a newly created key.</summary>

@@ -46,7 +46,9 @@ internal sealed unsafe class PartiallyFilledPages
         }
     }
 
-    /// <summary>Gets one of the fullest slab pages that still have a free block of the given size class; null if there is none. The page stays in its list.</summary>
+    /// <summary>
+    /// Gets one of the fullest slab pages that still have a free block of the given size class; null if there is none. The page stays in its list.
+    /// </summary>
     public SlabPage* Fullest(int sizeClass)
     {
         for (var band = Bands - 1; band >= 0; band--)

@@ -29,7 +29,9 @@ internal static class SizeClasses
     /// <summary>The block size of a size class, in bytes.</summary>
     public static int SizeOf(int sizeClass) => Sizes[sizeClass];
 
-    /// <summary>Returns the smallest slab size class whose blocks hold <paramref name="size"/> bytes. The size must be from 1 to <see cref="MaxSize"/>.</summary>
+    /// <summary>
+    /// Returns the smallest slab size class whose blocks hold <paramref name="size"/> bytes. The size must be from 1 to <see cref="MaxSize"/>.
+    /// </summary>
     public static byte ClassOf(int size) => ClassOfWords[(uint)(size + Step - 1) / Step];
 
     private static ushort[] BuildSizes()

@@ -65,7 +65,10 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
         walk.BeforeRemoval();
     }
 
-    /// <summary>Gets the next part of a consumer group for the snapshot. The part's kind is <see cref="StreamGroupPartKind.None"/> if this call found nothing to save. Returns false when the whole group has been visited.</summary>
+    /// <summary>
+    /// Gets the next part of a consumer group for the snapshot. The part's kind is <see cref="StreamGroupPartKind.None"/> if this call found nothing to save.
+    /// Returns false when the whole group has been visited.
+    /// </summary>
     /// <param name="buffer">The buffer that receives pending entries, if the next part of the consumer group's snapshot contains any.</param>
     /// <param name="part">The next part of the consumer group.</param>
     public bool TryNext(Span<StreamDelivery> buffer, out StreamGroupPart part)

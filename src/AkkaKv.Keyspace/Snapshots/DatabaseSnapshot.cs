@@ -8,7 +8,13 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// One database's part of a snapshot. It is tied to the contents that the database had at the start: swapping databases does not affect it, and after a flush
 /// it keeps the contents until it is done.
 /// </summary>
-/// <remarks>Each key has one bit per running snapshot that tells whether the snapshot has visited it. The database holds the bit value that currently means "visited", and new keys get that value. A key with the opposite value existed when the snapshot started and has not been visited, so a writer hands it to the snapshot before changing it. Both this handover and a regular visit mark the key as visited. When a snapshot ends, all keys have the same bit value, so the next snapshot starts by flipping the database's value without touching any key. The iteration works like SCAN and misses no remaining key; the bit filters out duplicates. Elements of large values have the same bits, so a large value is iterated in the same way instead of being copied whole.</remarks>
+/// <remarks>
+/// Each key has one bit per running snapshot that tells whether the snapshot has visited it. The database holds the bit value that currently means "visited",
+/// and new keys get that value. A key with the opposite value existed when the snapshot started and has not been visited, so a writer hands it to the snapshot
+/// before changing it. Both this handover and a regular visit mark the key as visited. When a snapshot ends, all keys have the same bit value, so the next
+/// snapshot starts by flipping the database's value without touching any key. The iteration works like SCAN and misses no remaining key; the bit filters out
+/// duplicates. Elements of large values have the same bits, so a large value is iterated in the same way instead of being copied whole.
+/// </remarks>
 internal sealed class DatabaseSnapshot : IDisposable
 {
     private readonly byte _bit;
@@ -21,7 +27,10 @@ internal sealed class DatabaseSnapshot : IDisposable
     private bool _isTableWalked;
     private bool _isAbandoned;
 
-    /// <summary>Begins a snapshot of the current state of <paramref name="contents"/>. Every key has a few "visited" bits, one per running snapshot, so one of those bits must be free.</summary>
+    /// <summary>
+    /// Begins a snapshot of the current state of <paramref name="contents"/>. Every key has a few "visited" bits, one per running snapshot, so one of those
+    /// bits must be free.
+    /// </summary>
     /// <param name="index">The database's number at the start of the snapshot.</param>
     /// <param name="contents">The database's keys and values.</param>
     /// <param name="inParts">Whether the snapshot visits large values incrementally instead of in one piece.</param>
@@ -53,7 +62,9 @@ internal sealed class DatabaseSnapshot : IDisposable
     /// <summary>Whether the snapshot is in the middle of a large value, which it must finish before it visits any other key.</summary>
     public bool IsInsideValue => _walk != null;
 
-    /// <summary>Whether the snapshot has queued work: copies of keys that were saved before the keys changed, or large values that it has not finished iterating.</summary>
+    /// <summary>
+    /// Whether the snapshot has queued work: copies of keys that were saved before the keys changed, or large values that it has not finished iterating.
+    /// </summary>
     public bool HasKept => _kept.Count > 0 || _walks.Count > 0 || _walk != null;
 
     /// <summary>Whether the snapshot has visited all keys, so that keys no longer need to be copied for it before they change.</summary>
@@ -89,7 +100,10 @@ internal sealed class DatabaseSnapshot : IDisposable
         }
     }
 
-    /// <summary>Passes the snapshot's visitor one copy of a key that was saved before the key changed, or else the next part of a large value. <see cref="HasKept"/> must be true.</summary>
+    /// <summary>
+    /// Passes the snapshot's visitor one copy of a key that was saved before the key changed, or else the next part of a large value. <see cref="HasKept"/>
+    /// must be true.
+    /// </summary>
     public void VisitKept<TState>(ref TState state, SnapshotVisitor<TState> visit, SnapshotPartVisitor<TState>? visitPart)
     {
         if (_walk == null && _kept.Count > 0)

@@ -30,7 +30,9 @@ internal abstract class LargeValueSnapshotIterator
     /// <summary>The number of elements that the large value had when the snapshot started. For a list it is the number of linked-list nodes.</summary>
     public long Count { get; protected init; }
 
-    /// <summary>The earliest field expiry time that a hash had when the snapshot started; <see cref="Database.NoExpiry"/> if the value has no expiring fields.</summary>
+    /// <summary>
+    /// The earliest field expiry time that a hash had when the snapshot started; <see cref="Database.NoExpiry"/> if the value has no expiring fields.
+    /// </summary>
     protected long NextFieldExpiryMs { get; init; } = Database.NoExpiry;
 
     /// <summary>Bytes of memory that a stream took at the start of the snapshot.</summary>
@@ -64,6 +66,9 @@ internal abstract class LargeValueSnapshotIterator
     /// <summary>Frees the memory of a finished snapshot iteration.</summary>
     public virtual void Free() => _head.FreeBlocks(Heap);
 
-    /// <summary>Whether this snapshot still has to visit a memory block, judging by the block's "visited" bits. Blocks allocated after the snapshot started count as visited.</summary>
+    /// <summary>
+    /// Whether this snapshot still has to visit a memory block, judging by the block's "visited" bits. Blocks allocated after the snapshot started count as
+    /// visited.
+    /// </summary>
     protected bool IsUnseen(byte marks) => ((marks ^ Contents.Heap.EntryMarks) & Bit) != 0;
 }

@@ -82,7 +82,10 @@ internal sealed unsafe class LargeValueSnapshotRegistry
         }
     }
 
-    /// <summary>Keeps a removed consumer group's memory allocated until all snapshots have finished iterating over its stream. The caller wraps the group in a temporary stream that belongs to no key.</summary>
+    /// <summary>
+    /// Keeps a removed consumer group's memory allocated until all snapshots have finished iterating over its stream. The caller wraps the group in a temporary
+    /// stream that belongs to no key.
+    /// </summary>
     public void Keep(uint link, EntryBlock group) => _walked[link].Groups.Add(group);
 
     /// <summary>Updates the snapshot iterators of a large value after its key has moved to a new memory block.</summary>

@@ -50,7 +50,8 @@ internal sealed unsafe class ListSnapshotIterator : LargeValueSnapshotIterator
             return true;
         }
 
-        // Look for the snapshot's copy of the list node first. If there is one, the original address must not be read, because it may have been freed or reused.
+        // Look for the snapshot's copy of the list node first. If there is one, the original address must not be read, because it may have been freed or
+        // reused.
         var address = _nodes[_next++];
         var isCopy = _changed.Remove(address, out var node);
         if (!isCopy)

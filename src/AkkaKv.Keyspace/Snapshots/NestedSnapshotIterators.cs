@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Iterates over a stream's consumer groups, or a group's consumers, for a snapshot. Each group or consumer gets a nested iterator when the snapshot reaches it, or just before it changes. A "visited" bit in the group or consumer prevents a second iterator from being created.</summary>
+/// <summary>
+/// Iterates over a stream's consumer groups, or a group's consumers, for a snapshot. Each group or consumer gets a nested iterator when the snapshot reaches
+/// it, or just before it changes. A "visited" bit in the group or consumer prevents a second iterator from being created.
+/// </summary>
 /// <param name="heap">The heap that holds the stream's groups or consumers.</param>
 /// <param name="bit">The bit that this snapshot uses in each entry to record that it has visited the entry.</param>
 /// <param name="begin">Creates the snapshot iterator for one consumer group or consumer, from its current state.</param>

@@ -34,7 +34,9 @@ internal unsafe class PendingEntriesSnapshotIterator
         _last = IsDone ? default : new IdTree(pending, null).Last.Id;
     }
 
-    /// <summary>The memory block that stores the consumer group or consumer being snapshotted; a null block once that group or consumer has been deleted.</summary>
+    /// <summary>
+    /// The memory block that stores the consumer group or consumer being snapshotted; a null block once that group or consumer has been deleted.
+    /// </summary>
     public EntryBlock Element { get; private set; }
 
     /// <summary>The name of the group or consumer.</summary>

@@ -30,7 +30,10 @@ internal sealed unsafe class ProducerSnapshotIterator(DatabaseContents contents,
         producer.SnapshotMarks ^= bit;
     }
 
-    /// <summary>Gets the stream's next idempotent producer, scanning at most one hash table bucket, so the result may be null although more producers remain. The result is valid until the next call. Returns false when all producers have been visited.</summary>
+    /// <summary>
+    /// Gets the stream's next idempotent producer, scanning at most one hash table bucket, so the result may be null although more producers remain. The result
+    /// is valid until the next call. Returns false when all producers have been visited.
+    /// </summary>
     public bool TryNext(IdempotentProducersRoot* root, out EntryBlock producer)
     {
         if (!_current.IsNull)

@@ -20,7 +20,10 @@ internal sealed class RunningSnapshotRegistry(NativeHeap heap, KeyHasher hasher)
     /// <summary>Whether one of the entries' per-snapshot bits is unused, so that another snapshot can begin.</summary>
     public bool HasFree => _used != byte.MaxValue;
 
-    /// <summary>Registers a snapshot and returns the bit with which it marks entries as visited. All existing entries start as unvisited; entries created later are not part of the snapshot.</summary>
+    /// <summary>
+    /// Registers a snapshot and returns the bit with which it marks entries as visited. All existing entries start as unvisited; entries created later are not
+    /// part of the snapshot.
+    /// </summary>
     public byte Add(DatabaseSnapshot snapshot)
     {
         if (!HasFree)
@@ -56,7 +59,8 @@ internal sealed class RunningSnapshotRegistry(NativeHeap heap, KeyHasher hasher)
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void HandOver(EntryBlock entry)
     {
-        // Mark the entry as visited separately for each snapshot, right after copying it for that snapshot. If a later copy runs out of memory and the write is abandoned, no snapshot gets the entry twice.
+        // Mark the entry as visited separately for each snapshot, right after copying it for that snapshot. If a later copy runs out of memory and the write is
+        // abandoned, no snapshot gets the entry twice.
         for (var unseen = (uint)(entry.SnapshotMarks ^ heap.EntryMarks); unseen != 0; unseen &= unseen - 1)
         {
             _walking[BitOperations.TrailingZeroCount(unseen)]!.Keep(entry, hasher);

@@ -6,7 +6,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Holds copies of keyspace entries that were changed after a snapshot began, until the snapshot has visited them (copy-on-write). The copies and the stack of their addresses are in the snapshot's heap. The stack is a chain of memory blocks, each starting with the address of the previous block.</summary>
+/// <summary>
+/// Holds copies of keyspace entries that were changed after a snapshot began, until the snapshot has visited them (copy-on-write). The copies and the stack of
+/// their addresses are in the snapshot's heap. The stack is a chain of memory blocks, each starting with the address of the previous block.
+/// </summary>
 internal sealed unsafe class SavedEntryCopies(NativeHeap heap)
 {
     private const int BlockSize = 1024;

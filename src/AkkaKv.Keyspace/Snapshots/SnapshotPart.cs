@@ -11,13 +11,17 @@ public enum SnapshotPartKind
     /// </summary>
     Start,
 
-    /// <summary>The next element of a large value, in unspecified order. For a list or stream, it is the next listpack node instead, from front to back.</summary>
+    /// <summary>
+    /// The next element of a large value, in unspecified order. For a list or stream, it is the next listpack node instead, from front to back.
+    /// </summary>
     Element,
 
     /// <summary>A stream's metadata (<see cref="SnapshotPart.Stream"/>), which a snapshot reports after the stream's nodes.</summary>
     Stream,
 
-    /// <summary>The next part of a stream's consumer group data (<see cref="SnapshotPart.Group"/>). A snapshot reports the groups after the stream's metadata.</summary>
+    /// <summary>
+    /// The next part of a stream's consumer group data (<see cref="SnapshotPart.Group"/>). A snapshot reports the groups after the stream's metadata.
+    /// </summary>
     Group,
 
     /// <summary>A stream's <see cref="SnapshotPart.Idempotency"/> state, which follows its consumer groups from RDB type 26 on.</summary>

@@ -72,7 +72,9 @@ public sealed class StoreSnapshot : IDisposable
     /// <param name="steps">The maximum number of copies and table buckets to visit (a bucket has 7 keys on average; empty ones count too).</param>
     /// <param name="state">The caller's state, passed to the visitor callbacks.</param>
     /// <param name="visit">Called for each key; must not change the store.</param>
-    /// <param name="visitPart">The callback for each chunk of a large value; required if the snapshot visits large values in chunks (<see cref="IsInParts"/>).</param>
+    /// <param name="visitPart">
+    /// The callback for each chunk of a large value; required if the snapshot visits large values in chunks (<see cref="IsInParts"/>).
+    /// </param>
     public bool Continue<TState>(int steps, ref TState state, SnapshotVisitor<TState> visit, SnapshotPartVisitor<TState>? visitPart = null)
     {
         if (IsInParts && visitPart is null)
@@ -106,7 +108,10 @@ public sealed class StoreSnapshot : IDisposable
         FinishIfDone();
     }
 
-    /// <summary>Frees the snapshot. A finished snapshot (<see cref="IsFinished"/>) may be freed on any thread. An unfinished one is first abandoned and run through all remaining keys, which is slow.</summary>
+    /// <summary>
+    /// Frees the snapshot. A finished snapshot (<see cref="IsFinished"/>) may be freed on any thread. An unfinished one is first abandoned and run through all
+    /// remaining keys, which is slow.
+    /// </summary>
     public void Dispose()
     {
         if (_isDisposed)
@@ -141,7 +146,10 @@ public sealed class StoreSnapshot : IDisposable
 
     private DatabaseSnapshot? Part(int database) => _parts.Find(part => part.Index == database);
 
-    /// <summary>Chooses which database's snapshot to advance next: one that is partway through a large value, otherwise one that has saved copies of changed keys. Null if there is neither.</summary>
+    /// <summary>
+    /// Chooses which database's snapshot to advance next: one that is partway through a large value, otherwise one that has saved copies of changed keys. Null
+    /// if there is neither.
+    /// </summary>
     private DatabaseSnapshot? NextWithKept()
     {
         DatabaseSnapshot? waiting = null;

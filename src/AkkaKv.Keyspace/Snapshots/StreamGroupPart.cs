@@ -14,10 +14,14 @@ public enum StreamGroupPartKind
     /// <summary>The next batch of the consumer group's pending entries.</summary>
     Pending,
 
-    /// <summary>Marks the end of a consumer group's pending entries in the snapshot. <see cref="StreamGroupPart.Count"/> is the number of consumers that follow.</summary>
+    /// <summary>
+    /// Marks the end of a consumer group's pending entries in the snapshot. <see cref="StreamGroupPart.Count"/> is the number of consumers that follow.
+    /// </summary>
     Consumers,
 
-    /// <summary>The start of a stream consumer in the snapshot: its name, its last-seen time, and its number of pending entries in <see cref="StreamGroupPart.Count"/>.</summary>
+    /// <summary>
+    /// The start of a stream consumer in the snapshot: its name, its last-seen time, and its number of pending entries in <see cref="StreamGroupPart.Count"/>.
+    /// </summary>
     Consumer,
 
     /// <summary>The next batch of the consumer's pending entries.</summary>

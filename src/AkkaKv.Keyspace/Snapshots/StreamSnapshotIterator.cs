@@ -6,7 +6,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>Iterates over a large stream for a snapshot, in this order: its listpack nodes, its metadata (copied when the iteration starts), its consumer groups, and its idempotent producers.</summary>
+/// <summary>
+/// Iterates over a large stream for a snapshot, in this order: its listpack nodes, its metadata (copied when the iteration starts), its consumer groups, and
+/// its idempotent producers.
+/// </summary>
 internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
 {
     private const int DeliveriesAtOnce = 64;

@@ -32,7 +32,8 @@ internal unsafe struct Bucket
     private const int TagsAt = 1;
     private const uint AllSlots = (1u << Slots) - 1;
 
-    // The offset in a hash table bucket from which its six-byte entry addresses are read as eight-byte words. It lies two bytes before the first address, so that reading the last address does not go past the bucket's end.
+    // The offset in a hash table bucket from which its six-byte entry addresses are read as eight-byte words. It lies two bytes before the first address, so
+    // that reading the last address does not go past the bucket's end.
     private const int WideAddressesAt = 8;
 
     [FieldOffset(0)]
@@ -103,7 +104,10 @@ internal unsafe struct Bucket
         SetAddress(slot, null);
     }
 
-    /// <summary>Links <paramref name="next"/> as this hash table bucket's overflow bucket. The pointer to it overwrites this bucket's last entry, so that entry must already have been moved to the overflow bucket.</summary>
+    /// <summary>
+    /// Links <paramref name="next"/> as this hash table bucket's overflow bucket. The pointer to it overwrites this bucket's last entry, so that entry must
+    /// already have been moved to the overflow bucket.
+    /// </summary>
     public void SetNext(Bucket* next)
     {
         Debug.Assert(_chained == 0);

@@ -6,7 +6,11 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>A hash table in native memory, for a database or the elements of a large hash, set or sorted set. <see cref="TableResize"/> resizes it a few buckets at a time. During a resize, buckets below <see cref="TableRoot.MovedBuckets"/> are in <see cref="TableRoot.Target"/> and the rest in <see cref="TableRoot.Main"/>, so a lookup still reads only one bucket chain. This struct is only a handle; the table's state is in its <c>TableRoot</c>.</summary>
+/// <summary>
+/// A hash table in native memory, for a database or the elements of a large hash, set or sorted set. <see cref="TableResize"/> resizes it a few buckets at a
+/// time. During a resize, buckets below <see cref="TableRoot.MovedBuckets"/> are in <see cref="TableRoot.Target"/> and the rest in
+/// <see cref="TableRoot.Main"/>, so a lookup still reads only one bucket chain. This struct is only a handle; the table's state is in its <c>TableRoot</c>.
+/// </summary>
 /// <remarks>The hash function may be null if the hash table is only iterated over or freed.</remarks>
 internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyHasher? hasher)
 {
@@ -49,7 +53,10 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         }
     }
 
-    /// <summary>Prefetches the header, the key and the start of the value of the entries with these hashes. Their buckets should have been prefetched already. The span of hashes is overwritten.</summary>
+    /// <summary>
+    /// Prefetches the header, the key and the start of the value of the entries with these hashes. Their buckets should have been prefetched already. The span
+    /// of hashes is overwritten.
+    /// </summary>
     public void PrefetchEntries(Span<ulong> hashes) => Prefetch(hashes, EntryEnd);
 
     /// <summary>
@@ -109,7 +116,10 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         Resize.AfterRemove();
     }
 
-    /// <summary>Moves a bounded number of buckets of a hash table that is being resized, and returns whether more remain. Every modification calls it before its lookup; the table's owner may also call it when idle.</summary>
+    /// <summary>
+    /// Moves a bounded number of buckets of a hash table that is being resized, and returns whether more remain. Every modification calls it before its lookup;
+    /// the table's owner may also call it when idle.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool Step()
     {
@@ -218,7 +228,8 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
 
     private void FreeNextBuckets(EntryFreer free, ref int budget)
     {
-        // While the hash table is being freed, the counter of buckets moved by a resize is reused to track progress: first through the rest of the old bucket array, then through the new one.
+        // While the hash table is being freed, the counter of buckets moved by a resize is reused to track progress: first through the rest of the old bucket
+        // array, then through the new one.
         budget--;
         for (var empty = 0; empty < EmptyBucketsPerStep; empty++)
         {

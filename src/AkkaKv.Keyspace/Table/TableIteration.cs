@@ -13,10 +13,17 @@ internal static unsafe class TableIteration
     // last are fuller than any others.
     private const int RandomChainLimitWhileGrowing = 16;
 
-    /// <summary>The number of random buckets that are picked and prefetched together. Rejection sampling accepts between one in two and one in five buckets.</summary>
+    /// <summary>
+    /// The number of random buckets that are picked and prefetched together. Rejection sampling accepts between one in two and one in five buckets.
+    /// </summary>
     private const int DrawnTogether = 4;
 
-    /// <summary>Visits the entries in the bucket at the cursor and returns the next cursor, or 0 at the end. The cursor is incremented with its bits reversed, as in Redis's SCAN (Pieter Noordhuis's method). When the table doubles, a bucket splits into two whose indexes differ only in the highest bit, and this order visits them consecutively, so no entry that stays in the table is missed. During a resize, a bucket of the smaller table is visited together with all corresponding buckets of the larger table.</summary>
+    /// <summary>
+    /// Visits the entries in the bucket at the cursor and returns the next cursor, or 0 at the end. The cursor is incremented with its bits reversed, as in
+    /// Redis's SCAN (Pieter Noordhuis's method). When the table doubles, a bucket splits into two whose indexes differ only in the highest bit, and this order
+    /// visits them consecutively, so no entry that stays in the table is missed. During a resize, a bucket of the smaller table is visited together with all
+    /// corresponding buckets of the larger table.
+    /// </summary>
     public static ulong Scan<TState>(HashTable table, ulong cursor, ref TState state, EntryVisitor<TState> visit)
         where TState : allows ref struct
     {
@@ -56,7 +63,9 @@ internal static unsafe class TableIteration
     /// <summary>Picks a random entry of a hash table, each about equally likely; the table must not be empty.</summary>
     public static Slot Random(HashTable table, ulong random)
     {
-        // Use rejection sampling: a random bucket with k entries is accepted with probability k/12, so that entries in sparse buckets are not favoured. (Buckets with more than 12 entries are rare, and their entries are slightly less likely.) Several buckets are sampled at a time, so that their cache misses overlap.
+        // Use rejection sampling: a random bucket with k entries is accepted with probability k/12, so that entries in sparse buckets are not favoured.
+        // (Buckets with more than 12 entries are rare, and their entries are slightly less likely.) Several buckets are sampled at a time, so that their cache
+        // misses overlap.
         var chainLimit = table.Root->IsGrowing ? RandomChainLimitWhileGrowing : RandomChainLimit;
         var buckets = stackalloc Bucket*[DrawnTogether];
         var numbers = stackalloc ulong[DrawnTogether];
@@ -131,7 +140,8 @@ internal static unsafe class TableIteration
 
         if (table.Root->IsGrowing)
         {
-            // While the hash table grows, each bucket that has been split adds one more bucket to choose from, numbered after the old table's buckets. Shift out the highest random bits, because they have already been used.
+            // While the hash table grows, each bucket that has been split adds one more bucket to choose from, numbered after the old table's buckets. Shift
+            // out the highest random bits, because they have already been used.
             index = Math.BigMul(random << 16, (ulong)main.BucketCount + table.Root->MovedBuckets, out _);
             return table.FirstBucket(index);
         }
@@ -157,7 +167,9 @@ internal static unsafe class TableIteration
         }
     }
 
-    /// <summary>Prefetches the next buckets of a scan while the hash table is growing. A bucket may already have been split in two, so both halves are prefetched.</summary>
+    /// <summary>
+    /// Prefetches the next buckets of a scan while the hash table is growing. A bucket may already have been split in two, so both halves are prefetched.
+    /// </summary>
     private static void PrefetchWhileGrowing(HashTable table, ulong cursor)
     {
         if (!Sse.IsSupported)

@@ -8,7 +8,11 @@ namespace AkkaKv.Keyspace.Table;
 /// Resizes a <see cref="HashTable"/> incrementally, a few buckets with each change. A table doubles when its buckets are about three quarters full, and shrinks
 /// to a quarter when they are a ninth full.
 /// </summary>
-/// <remarks>A large hash table doubles gradually, as in linear hashing: it splits one bucket for every four entries added. The old and new bucket arrays use memory only where they hold entries, so an entry always costs 11 to 13 bytes, compared with 20 in a table that has just doubled all at once. If entries are removed instead, the split buckets are merged again.</remarks>
+/// <remarks>
+/// A large hash table doubles gradually, as in linear hashing: it splits one bucket for every four entries added. The old and new bucket arrays use memory only
+/// where they hold entries, so an entry always costs 11 to 13 bytes, compared with 20 in a table that has just doubled all at once. If entries are removed
+/// instead, the split buckets are merged again.
+/// </remarks>
 internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, KeyHasher? hasher)
 {
     /// <summary>
@@ -34,7 +38,9 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
 
     private bool IsGradual => root->IsGrowing && root->Main.BucketCount >= GradualFromBuckets;
 
-    /// <summary>Grows the hash table if needed after an entry was added. Returns true if entries have moved, so that positions found earlier are invalid.</summary>
+    /// <summary>
+    /// Grows the hash table if needed after an entry was added. Returns true if entries have moved, so that positions found earlier are invalid.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool AfterInsert()
     {
@@ -176,7 +182,9 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         }
     }
 
-    /// <summary>Moves one bucket's entries to the hash table's new bucket array. If memory runs out, leaves them all in the old bucket and returns false.</summary>
+    /// <summary>
+    /// Moves one bucket's entries to the hash table's new bucket array. If memory runs out, leaves them all in the old bucket and returns false.
+    /// </summary>
     private bool TryMoveEntries(Bucket* first)
     {
         var moved = 0;

@@ -52,7 +52,10 @@ public readonly ref struct Element
     /// <summary>The element's length in bytes; for an integer, the length of its decimal form.</summary>
     public int Length => _isInteger ? CanonicalInteger.LengthOf(_integer) : _text.Length;
 
-    /// <summary>Creates an element in the form that compact encodings store: an integer if the bytes are the canonical decimal form of a 64-bit integer, and text otherwise.</summary>
+    /// <summary>
+    /// Creates an element in the form that compact encodings store: an integer if the bytes are the canonical decimal form of a 64-bit integer, and text
+    /// otherwise.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Element Canonical(ReadOnlySpan<byte> bytes) =>
         CanonicalInteger.TryParse(bytes, out var integer) ? new Element(integer) : new Element(bytes);

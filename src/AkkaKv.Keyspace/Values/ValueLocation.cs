@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values;
 
-/// <summary>A handle to a key's value, used to read its bytes, resize it or change its memory layout. A change may move the key's memory block, which invalidates spans and addresses obtained earlier. The handle itself is valid until the database's hash table is changed by other means.</summary>
+/// <summary>
+/// A handle to a key's value, used to read its bytes, resize it or change its memory layout. A change may move the key's memory block, which invalidates spans
+/// and addresses obtained earlier. The handle itself is valid until the database's hash table is changed by other means.
+/// </summary>
 internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot slot)
 {
     // As Redis's sds: a string that grows gets twice what it needs, but at most a megabyte more.
@@ -13,7 +16,8 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
     // A value with at most this many bytes of capacity always shrinks in place. A larger one does so only if it still fills at least half of its capacity.
     private const int NegligibleRoom = 128;
 
-    // A listpack or other compactly encoded value that outgrows the slab allocator's largest block gets spare capacity equal to its length divided by this number.
+    // A listpack or other compactly encoded value that outgrows the slab allocator's largest block gets spare capacity equal to its length divided by this
+    // number.
     private const int PackedHeadroomShare = 8;
 
     /// <summary>The memory block that currently stores the key.</summary>
@@ -68,7 +72,8 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
             return entry.Value;
         }
 
-        // Add spare capacity only up to the maximum value length, but never allocate less than requested: field expiries may make a listpack-encoded hash slightly longer than that maximum.
+        // Add spare capacity only up to the maximum value length, but never allocate less than requested: field expiries may make a listpack-encoded hash
+        // slightly longer than that maximum.
         var capacity = length < oldLength ? length : Math.Max(length, Math.Min(length + Headroom(entry, length), EntryBlock.MaxLength));
         if (entry.IsOutlined && capacity > SizeClasses.MaxSize)
         {
@@ -85,7 +90,10 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
         return successor.Value;
     }
 
-    /// <summary>Replaces the value's memory layout and content. The old value's bytes are freed, but not the allocations that they point to; the caller must reuse those in the new value or free them.</summary>
+    /// <summary>
+    /// Replaces the value's memory layout and content. The old value's bytes are freed, but not the allocations that they point to; the caller must reuse those
+    /// in the new value or free them.
+    /// </summary>
     /// <param name="layout">The value's new memory layout.</param>
     /// <param name="content">The value's new bytes, which must not point into the old value.</param>
     public void Convert(ValueLayout layout, ReadOnlySpan<byte> content)
@@ -99,7 +107,9 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
         entry.FreeBlocks(Heap);
     }
 
-    /// <summary>Replaces the memory block that stores the key and its value. The key keeps its expiry if the new block has room for one, and loses it otherwise.</summary>
+    /// <summary>
+    /// Replaces the memory block that stores the key and its value. The key keeps its expiry if the new block has room for one, and loses it otherwise.
+    /// </summary>
     public void Replace(EntryBlock successor)
     {
         var old = Block;

@@ -20,7 +20,9 @@ internal sealed unsafe class ValueReclaimer(NativeHeap heap)
     /// <summary>Bytes of the values waiting to be freed.</summary>
     public long WaitingBytes { get; private set; }
 
-    /// <summary>Frees the memory of a key and its value after the key was removed from the hash table. A large value is queued to be freed incrementally.</summary>
+    /// <summary>
+    /// Frees the memory of a key and its value after the key was removed from the hash table. A large value is queued to be freed incrementally.
+    /// </summary>
     public void Free(EntryBlock entry)
     {
         if (entry.IsStructured)
@@ -43,7 +45,9 @@ internal sealed unsafe class ValueReclaimer(NativeHeap heap)
         entry.FreeBlocks(heap);
     }
 
-    /// <summary>Frees queued values until <paramref name="budget"/> is used up; each element costs about one unit. Returns true if the queue is empty.</summary>
+    /// <summary>
+    /// Frees queued values until <paramref name="budget"/> is used up; each element costs about one unit. Returns true if the queue is empty.
+    /// </summary>
     public bool FreeSome(ref int budget)
     {
         while (budget > 0 && _waiting.TryPeek(out var address))

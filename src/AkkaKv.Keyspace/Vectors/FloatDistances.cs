@@ -53,7 +53,8 @@ internal static unsafe class FloatDistances
         return double.IsFinite(distance) ? distance : double.PositiveInfinity;
     }
 
-    // Computes the distance for vectors with 16-bit or 64-bit components. It is separate from the 32-bit case because the JIT compiler limits how much it inlines into one method.
+    // Computes the distance for vectors with 16-bit or 64-bit components. It is separate from the 32-bit case because the JIT compiler limits how much it
+    // inlines into one method.
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     private static double OfOtherWidth(VectorFormat format, byte* left, byte* right) => format.Kernel switch
     {
@@ -138,7 +139,10 @@ internal static unsafe class FloatDistances
 
         public static float At(byte* vector, nint index) => (float)((Half*)vector)[index];
 
-        /// <summary>Converts half-precision vector components to floats with bit operations, because .NET has no SIMD instruction for it. No intermediate value is a subnormal float, which costs some processors a hundred cycles.</summary>
+        /// <summary>
+        /// Converts half-precision vector components to floats with bit operations, because .NET has no SIMD instruction for it. No intermediate value is a
+        /// subnormal float, which costs some processors a hundred cycles.
+        /// </summary>
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public static Vector256<float> From(byte* vector, nint index)
         {

@@ -17,7 +17,10 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
     /// <summary>Derives a new graph node's level from the hash of the element or document that the node represents.</summary>
     public static int LevelOf(ulong hash) => Math.Min(BitOperations.TrailingZeroCount(hash) / BitsPerLevel, GraphRoot.LevelMax);
 
-    /// <summary>Allocates an HNSW graph node without adding it to the graph; the caller fills in its vector. Inserting the node later cannot run out of memory. The link counts reserve extra room for a node loaded from a file, which may have more links than a new node.</summary>
+    /// <summary>
+    /// Allocates an HNSW graph node without adding it to the graph; the caller fills in its vector. Inserting the node later cannot run out of memory. The link
+    /// counts reserve extra room for a node loaded from a file, which may have more links than a new node.
+    /// </summary>
     public GraphNode* Allocate(int level, int baseLinks = 0, int upperLinks = 0)
     {
         MakeRoom();

@@ -13,7 +13,10 @@ internal unsafe struct GraphNode
     /// <summary>The vector set element or search document that this HNSW graph node stands for. The graph code does not interpret this value.</summary>
     public byte* Owner;
 
-    /// <summary>The node's index in the HNSW graph's node table; links between graph nodes are stored as these indexes. It may change when another graph node is removed.</summary>
+    /// <summary>
+    /// The node's index in the HNSW graph's node table; links between graph nodes are stored as these indexes. It may change when another graph node is
+    /// removed.
+    /// </summary>
     public int Id;
 
     /// <summary>The byte offset from the start of the HNSW graph node to its list of layer 0 links.</summary>
@@ -49,7 +52,10 @@ internal unsafe struct GraphNode
     }
 }
 
-/// <summary>The links of an HNSW graph node in one layer: their count, the neighbours' ids, and the distances to them. Links are sorted by id, so that the graph behaves the same after it is saved and loaded.</summary>
+/// <summary>
+/// The links of an HNSW graph node in one layer: their count, the neighbours' ids, and the distances to them. Links are sorted by id, so that the graph behaves
+/// the same after it is saved and loaded.
+/// </summary>
 internal readonly unsafe struct LinkList(int* start, int room)
 {
     public int Count => *start;

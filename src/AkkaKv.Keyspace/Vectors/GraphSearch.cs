@@ -14,7 +14,10 @@ internal readonly unsafe struct AcceptAllNodesFilter : INodeFilter
     public bool Accepts(GraphNode* node) => true;
 }
 
-/// <summary>Finds the nodes of an HNSW graph that are nearest to a query vector, which is passed as a graph node. Results are <see cref="GraphCandidate"/>s, nearest first, and are valid until the thread's next search. A search does not modify the graph.</summary>
+/// <summary>
+/// Finds the nodes of an HNSW graph that are nearest to a query vector, which is passed as a graph node. Results are <see cref="GraphCandidate"/>s, nearest
+/// first, and are valid until the thread's next search. A search does not modify the graph.
+/// </summary>
 internal sealed unsafe class GraphSearch
 {
     [ThreadStatic]
@@ -49,12 +52,17 @@ internal sealed unsafe class GraphSearch
         return query;
     }
 
-    /// <summary>Finds approximately the <paramref name="ef"/> HNSW graph nodes nearest to the query that the filter accepts. At most <paramref name="effort"/> nodes of layer 0 are expanded.</summary>
+    /// <summary>
+    /// Finds approximately the <paramref name="ef"/> HNSW graph nodes nearest to the query that the filter accepts. At most <paramref name="effort"/> nodes of
+    /// layer 0 are expanded.
+    /// </summary>
     public ReadOnlySpan<long> Nearest<TFilter>(GraphRoot* graph, GraphNode* query, int ef, TFilter filter, long effort)
         where TFilter : struct, INodeFilter =>
         graph->Count <= Math.Min(ef, effort) ? Scan(graph, query, ef, filter) : InLayer(graph, query, Descend(graph, query, 0), 0, ef, filter, effort);
 
-    /// <summary>Finds exactly the <paramref name="count"/> HNSW graph nodes nearest to the query that the filter accepts, by comparing the query with every node.</summary>
+    /// <summary>
+    /// Finds exactly the <paramref name="count"/> HNSW graph nodes nearest to the query that the filter accepts, by comparing the query with every node.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public ReadOnlySpan<long> Scan<TFilter>(GraphRoot* graph, GraphNode* query, int count, TFilter filter)
         where TFilter : struct, INodeFilter
@@ -73,7 +81,10 @@ internal sealed unsafe class GraphSearch
         return SortFound();
     }
 
-    /// <summary>Descends greedily from the HNSW graph's entry point towards the query, and returns the node at which the search of <paramref name="layer"/> starts. The graph must not be empty.</summary>
+    /// <summary>
+    /// Descends greedily from the HNSW graph's entry point towards the query, and returns the node at which the search of <paramref name="layer"/> starts. The
+    /// graph must not be empty.
+    /// </summary>
     public GraphNode* Descend(GraphRoot* graph, GraphNode* query, int layer)
     {
         var node = graph->Entry;

@@ -2,7 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>Decides which graph nodes an <see cref="IncrementalGraphSearch"/> may return, and supplies the number (label) that identifies each in the results. Node ids are unsuitable for that, because they change when nodes are removed.</summary>
+/// <summary>
+/// Decides which graph nodes an <see cref="IncrementalGraphSearch"/> may return, and supplies the number (label) that identifies each in the results. Node ids
+/// are unsuitable for that, because they change when nodes are removed.
+/// </summary>
 internal unsafe interface IGraphNodeLabeler
 {
     /// <summary>
@@ -12,7 +15,10 @@ internal unsafe interface IGraphNodeLabeler
     int LabelOf(GraphRoot* graph, GraphNode* node, float distance);
 }
 
-/// <summary>A resumable version of <see cref="GraphSearch"/>. It stores graph node ids instead of addresses, so the HNSW graph may change or move while the search is paused. Removing a node reassigns its id to another node, which the search may then skip or visit twice.</summary>
+/// <summary>
+/// A resumable version of <see cref="GraphSearch"/>. It stores graph node ids instead of addresses, so the HNSW graph may change or move while the search is
+/// paused. Removing a node reassigns its id to another node, which the search may then skip or visit twice.
+/// </summary>
 internal sealed unsafe class IncrementalGraphSearch
 {
     // Cost estimates for a graph search: how many vector bytes can be compared in about 100 microseconds, and the fixed overhead of one comparison, also
@@ -30,7 +36,8 @@ internal sealed unsafe class IncrementalGraphSearch
     private long _radius;
     private long _effort;
 
-    // The state of the search's descent through the upper layers of the HNSW graph: whether it is still descending, its current layer, and the nearest node so far.
+    // The state of the search's descent through the upper layers of the HNSW graph: whether it is still descending, its current layer, and the nearest node so
+    // far.
     private bool _isDescending;
     private int _upperLayer;
     private long _nearest;
@@ -43,7 +50,10 @@ internal sealed unsafe class IncrementalGraphSearch
     /// <summary>How many vector comparisons take about 100 microseconds, after which a graph search should yield.</summary>
     public static int ComparisonsPerStep(VectorFormat format) => Math.Max(1, BytesPerStep / (format.Bytes + BytesPerVisit));
 
-    /// <summary>Gets one result of the graph search, as a <see cref="GraphCandidate"/> that holds the label which the caller gave the graph node instead of the node's id. Results are not sorted, but nearer ones tend to come first.</summary>
+    /// <summary>
+    /// Gets one result of the graph search, as a <see cref="GraphCandidate"/> that holds the label which the caller gave the graph node instead of the node's
+    /// id. Results are not sorted, but nearer ones tend to come first.
+    /// </summary>
     public long FoundAt(int index) => ~_found.Items[^(index + 1)];
 
     /// <summary>Starts a search for the <paramref name="ef"/> nearest nodes of a layer.</summary>
@@ -52,7 +62,10 @@ internal sealed unsafe class IncrementalGraphSearch
     /// </param>
     /// <param name="layer">The graph layer to search. Only in layer 0 may the graph change during the search.</param>
     /// <param name="ef">How many nearest nodes the search keeps.</param>
-    /// <param name="radius">The radius of a range query. The search follows the links of every graph node within this distance and passes the node to the labeler, but does not count it among the nearest nodes that it keeps.</param>
+    /// <param name="radius">
+    /// The radius of a range query. The search follows the links of every graph node within this distance and passes the node to the labeler, but does not
+    /// count it among the nearest nodes that it keeps.
+    /// </param>
     /// <param name="effort">The maximum number of graph nodes whose links the search follows.</param>
     public void Begin(GraphNode* start, int layer, int ef, float radius = float.NegativeInfinity, long effort = long.MaxValue)
     {
@@ -188,7 +201,8 @@ internal sealed unsafe class IncrementalGraphSearch
         return true;
     }
 
-    // Whether the search should follow a candidate graph node. Once the result list is full, the candidate must be strictly nearer than the farthest result; otherwise the search would walk through all duplicates of a vector.
+    // Whether the search should follow a candidate graph node. Once the result list is full, the candidate must be strictly nearer than the farthest result;
+    // otherwise the search would walk through all duplicates of a vector.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool IsNearEnough(long candidate) => _found.Count < _ef || candidate >> 32 < ~_found.Least >> 32;
 

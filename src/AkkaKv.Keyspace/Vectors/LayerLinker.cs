@@ -11,14 +11,19 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
     /// <summary>The minimum number of links for an HNSW graph node. A node with fewer also accepts neighbours that the diversity heuristic rejects.</summary>
     private int LinksMin => Math.Max(graph->RoomIn(layer) / 4, 2);
 
-    /// <summary>Chooses neighbours for an HNSW graph node and links it to them. The <see cref="GraphCandidate"/>s must be sorted by their distance from the node.</summary>
+    /// <summary>
+    /// Chooses neighbours for an HNSW graph node and links it to them. The <see cref="GraphCandidate"/>s must be sorted by their distance from the node.
+    /// </summary>
     public void Link(GraphNode* node, ReadOnlySpan<long> candidates, int linksMax)
     {
         LinkInNewDirections(node, candidates, linksMax);
         FillUp(node, candidates);
     }
 
-    /// <summary>Links an HNSW graph node to the candidates that pass the diversity heuristic. This is the first phase of <see cref="Link"/>; the candidates may be spread over several calls.</summary>
+    /// <summary>
+    /// Links an HNSW graph node to the candidates that pass the diversity heuristic. This is the first phase of <see cref="Link"/>; the candidates may be
+    /// spread over several calls.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void LinkInNewDirections(GraphNode* node, ReadOnlySpan<long> candidates, int linksMax)
     {
@@ -37,7 +42,9 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         }
     }
 
-    /// <summary>Links an HNSW graph node to the nearest remaining candidates until it has the minimum number of links. This is the second phase of <see cref="Link"/>.</summary>
+    /// <summary>
+    /// Links an HNSW graph node to the nearest remaining candidates until it has the minimum number of links. This is the second phase of <see cref="Link"/>.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void FillUp(GraphNode* node, ReadOnlySpan<long> candidates)
     {
@@ -82,7 +89,9 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         }
     }
 
-    /// <summary>Removes all links of an HNSW graph node in this layer. Writes the ids of its former neighbours to <paramref name="orphans"/>, and returns their number.</summary>
+    /// <summary>
+    /// Removes all links of an HNSW graph node in this layer. Writes the ids of its former neighbours to <paramref name="orphans"/>, and returns their number.
+    /// </summary>
     public int Detach(GraphNode* node, Span<int> orphans)
     {
         var count = node->Links(layer).Count;
@@ -149,7 +158,10 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         return true;
     }
 
-    /// <summary>Tries to link an HNSW graph node to a candidate. A candidate that has no room for another link drops one only if the two nodes of that link stay connected by another path, so that linking never splits the graph.</summary>
+    /// <summary>
+    /// Tries to link an HNSW graph node to a candidate. A candidate that has no room for another link drops one only if the two nodes of that link stay
+    /// connected by another path, so that linking never splits the graph.
+    /// </summary>
     private void TryLink(GraphNode* node, long candidate)
     {
         var target = graph->Nodes[GraphCandidate.IdOf(candidate)];
@@ -192,7 +204,10 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         return false;
     }
 
-    /// <summary>Connects an HNSW graph node that has too few links by inserting it into the longest link of <paramref name="target"/>: that link is replaced by links from the node to both of its ends.</summary>
+    /// <summary>
+    /// Connects an HNSW graph node that has too few links by inserting it into the longest link of <paramref name="target"/>: that link is replaced by links
+    /// from the node to both of its ends.
+    /// </summary>
     private bool TryTakeOverLink(GraphNode* node, GraphNode* target)
     {
         var own = node->Links(layer);

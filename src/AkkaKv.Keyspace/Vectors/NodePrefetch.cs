@@ -3,7 +3,10 @@ using System.Runtime.Intrinsics.X86;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>Prefetches into the CPU cache the parts of an HNSW graph node that a vector search will read next. A search of a large graph spends most of its time waiting for memory.</summary>
+/// <summary>
+/// Prefetches into the CPU cache the parts of an HNSW graph node that a vector search will read next. A search of a large graph spends most of its time waiting
+/// for memory.
+/// </summary>
 internal static unsafe class NodePrefetch
 {
     private const int CacheLine = 64;
@@ -17,7 +20,10 @@ internal static unsafe class NodePrefetch
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Start(GraphNode* node, int vectorBytes) => Fetch((byte*)node, Math.Min(sizeof(GraphNode) + vectorBytes, StartBytesMax));
 
-    /// <summary>Prefetches the rest of an HNSW graph node's vector, after <see cref="Start"/> has prefetched its beginning. This is done only for the next node to be compared, because doing it for all neighbours would exceed the CPU's limit of outstanding loads.</summary>
+    /// <summary>
+    /// Prefetches the rest of an HNSW graph node's vector, after <see cref="Start"/> has prefetched its beginning. This is done only for the next node to be
+    /// compared, because doing it for all neighbours would exceed the CPU's limit of outstanding loads.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Rest(GraphNode* node, int vectorBytes) =>
         Fetch((byte*)node + StartBytesMax + CacheLine, Math.Min(sizeof(GraphNode) + vectorBytes, BytesMax) - StartBytesMax - CacheLine);

@@ -12,7 +12,9 @@ internal readonly record struct VectorScale(float Norm, float Range);
 /// </summary>
 /// <param name="Dimensions">The number of components of each vector.</param>
 /// <param name="Quantization">How each vector component is stored.</param>
-/// <param name="Kernel">For a search index's vector field, the component type and distance metric; such a field does its own vector encoding. None for a vector set.</param>
+/// <param name="Kernel">
+/// For a search index's vector field, the component type and distance metric; such a field does its own vector encoding. None for a vector set.
+/// </param>
 internal readonly record struct VectorFormat(int Dimensions, Quantization Quantization, FloatDistanceKind Kernel = FloatDistanceKind.None)
 {
     /// <summary>The largest magnitude of a <see cref="Quantization.Q8"/> component.</summary>
@@ -56,7 +58,9 @@ internal readonly record struct VectorFormat(int Dimensions, Quantization Quanti
         return new VectorScale(norm, 0);
     }
 
-    /// <summary>Reconstructs the original vector from its stored form, apart from quantization error. With binary quantization each component becomes 1 or -1.</summary>
+    /// <summary>
+    /// Reconstructs the original vector from its stored form, apart from quantization error. With binary quantization each component becomes 1 or -1.
+    /// </summary>
     public void Decode(ReadOnlySpan<byte> stored, VectorScale scale, Span<float> vector)
     {
         for (var index = 0; index < Dimensions; index++)

@@ -10,7 +10,9 @@ internal sealed class DisconnectReadAhead
 {
     private const int LengthMin = 256;
 
-    /// <summary>The most bytes read ahead from a blocked client. If it sends more, its disconnect is not detected until the buffered bytes are consumed.</summary>
+    /// <summary>
+    /// The most bytes read ahead from a blocked client. If it sends more, its disconnect is not detected until the buffered bytes are consumed.
+    /// </summary>
     private const int LengthMax = 64 * 1024;
 
     private readonly Lock _lock = new();
@@ -69,7 +71,10 @@ internal sealed class DisconnectReadAhead
         ReceiveOn();
     }
 
-    /// <summary>Serves a connection's receive from the read-ahead buffer or the pending read-ahead. Returns false if there is neither, and the connection must read from the socket itself.</summary>
+    /// <summary>
+    /// Serves a connection's receive from the read-ahead buffer or the pending read-ahead. Returns false if there is neither, and the connection must read from
+    /// the socket itself.
+    /// </summary>
     /// <param name="target">The destination buffer.</param>
     /// <param name="result">Receives the outcome of the read, with the same meaning as the return value of <see cref="SocketIo.Receive"/>.</param>
     public bool TryReceive(Memory<byte> target, out int result)
@@ -152,7 +157,10 @@ internal sealed class DisconnectReadAhead
         return false;
     }
 
-    /// <summary>Copies read-ahead bytes to the caller and returns their count. If none are buffered, returns the receive result that ended the stream, or <see cref="SocketIo.Pending"/> if the stream is still open.</summary>
+    /// <summary>
+    /// Copies read-ahead bytes to the caller and returns their count. If none are buffered, returns the receive result that ended the stream, or
+    /// <see cref="SocketIo.Pending"/> if the stream is still open.
+    /// </summary>
     private int Give(Memory<byte> target)
     {
         var count = Math.Min(_end - _start, target.Length);

@@ -34,7 +34,10 @@ internal sealed unsafe class EpollIo : SocketIo
     /// </summary>
     private const int SentAtOnceMax = 2 * 1024 * 1024;
 
-    /// <summary>The most bytes that the epoll thread sends on one socket before it serves the others. Without this limit a reader on the same machine, which drains the socket as fast as it is filled, would get megabytes of a snapshot at once while a PING waited for milliseconds.</summary>
+    /// <summary>
+    /// The most bytes that the epoll thread sends on one socket before it serves the others. Without this limit a reader on the same machine, which drains the
+    /// socket as fast as it is filled, would get megabytes of a snapshot at once while a PING waited for milliseconds.
+    /// </summary>
     private const int SentInARowMax = 256 * 1024;
 
     private readonly SafeSocketHandle _handle;
@@ -134,7 +137,8 @@ internal sealed unsafe class EpollIo : SocketIo
             _sentInARow = 0;
         }
 
-        // A read that does not fill the buffer has drained the socket, and later data will raise a new epoll event. If the peer has closed its side, keep reading: the event for the close may already have been delivered.
+        // A read that does not fill the buffer has drained the socket, and later data will raise a new epoll event. If the peer has closed its side, keep
+        // reading: the event for the close may already have been delivered.
         _drained = received < 0 || (received > 0 && received < count && !_ending);
         return received < 0 ? Nothing : (int)received;
     }
@@ -241,7 +245,10 @@ internal sealed unsafe class EpollIo : SocketIo
         }
     }
 
-    /// <summary>Registers for an event when the socket becomes writable. If it is writable already, the event is delivered right after the pending events of other sockets.</summary>
+    /// <summary>
+    /// Registers for an event when the socket becomes writable. If it is writable already, the event is delivered right after the pending events of other
+    /// sockets.
+    /// </summary>
     private int AwaitRoom(int descriptor)
     {
         _sentInARow = 0;

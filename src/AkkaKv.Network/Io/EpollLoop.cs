@@ -9,7 +9,10 @@ namespace AkkaKv.Network.Io;
 /// A thread that waits for epoll events and passes them to the connections, which do their work on this thread. It is edge-triggered, so an idle socket costs
 /// no system calls.
 /// </summary>
-/// <remarks>Connections are looked up by file descriptor, and the operating system reuses the numbers of closed descriptors. An event fetched for a closed connection may therefore reach a new connection, which harmlessly finds nothing to read.</remarks>
+/// <remarks>
+/// Connections are looked up by file descriptor, and the operating system reuses the numbers of closed descriptors. An event fetched for a closed connection
+/// may therefore reach a new connection, which harmlessly finds nothing to read.
+/// </remarks>
 public sealed unsafe class EpollLoop
 {
     private const int EventsMax = 512;
@@ -50,7 +53,9 @@ public sealed unsafe class EpollLoop
     /// <summary>Chooses the loop for a new connection: the preferred one, or else round-robin.</summary>
     internal static EpollLoop Choose(int? preferred) => All.Value[((uint?)preferred ?? Interlocked.Increment(ref _last)) % (uint)All.Value.Length];
 
-    /// <summary>The longest time, in milliseconds, that any epoll loop has currently been busy without polling its sockets. Safe to read from any thread.</summary>
+    /// <summary>
+    /// The longest time, in milliseconds, that any epoll loop has currently been busy without polling its sockets. Safe to read from any thread.
+    /// </summary>
     public static long LongestRoundMs
     {
         get
@@ -74,7 +79,10 @@ public sealed unsafe class EpollLoop
     /// <summary>Whether the calling thread serves the sockets of a loop.</summary>
     internal static bool IsThisThread => _round is { IsRelieved: false };
 
-    /// <summary>Call this before long-running work. If the calling thread runs an epoll loop, a new thread takes over that loop, and the calling thread exits once its work is done. Does nothing on other threads, or on a second call.</summary>
+    /// <summary>
+    /// Call this before long-running work. If the calling thread runs an epoll loop, a new thread takes over that loop, and the calling thread exits once its
+    /// work is done. Does nothing on other threads, or on a second call.
+    /// </summary>
     public static void HandOffLoop()
     {
         if (_round is not { IsRelieved: false } round)
@@ -164,7 +172,10 @@ public sealed unsafe class EpollLoop
         /// <summary>The actions to run after all events have been delivered.</summary>
         public Queue<Action> AtEnd { get; } = new();
 
-        /// <summary>Takes over the epoll events that <paramref name="other"/> has fetched but not yet delivered. Called on the thread that fetched them, before the thread that replaces it starts delivering events.</summary>
+        /// <summary>
+        /// Takes over the epoll events that <paramref name="other"/> has fetched but not yet delivered. Called on the thread that fetched them, before the
+        /// thread that replaces it starts delivering events.
+        /// </summary>
         public void TakeOver(EventRound other)
         {
             Volatile.Write(ref Loop._awakeSince, Environment.TickCount64);

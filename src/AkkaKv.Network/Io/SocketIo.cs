@@ -45,7 +45,10 @@ internal abstract class SocketIo
     /// <summary>Whether a connection can wait for input without holding a receive buffer.</summary>
     public abstract bool WaitsWithoutBuffer { get; }
 
-    /// <summary>Whether the peer has closed its sending side; data that it sent earlier may still be unread. The value is up to date only while the connection is receiving, or after <see cref="WatchPeer"/>.</summary>
+    /// <summary>
+    /// Whether the peer has closed its sending side; data that it sent earlier may still be unread. The value is up to date only while the connection is
+    /// receiving, or after <see cref="WatchPeer"/>.
+    /// </summary>
     public virtual bool HasPeerEnded => false;
 
     /// <summary>The user names in a client's verified certificate (tls-auth-clients-user). Known once input has arrived.</summary>

@@ -39,7 +39,10 @@ public sealed class TlsContext
         }
     }
 
-    /// <summary>Like <see cref="Certificates"/>, but for the server and the client certificate it returns whichever certificate of the chain expires first, which may be an intermediate one.</summary>
+    /// <summary>
+    /// Like <see cref="Certificates"/>, but for the server and the client certificate it returns whichever certificate of the chain expires first, which may be
+    /// an intermediate one.
+    /// </summary>
     public (X509Certificate2? Server, X509Certificate2? Client, X509Certificate2? Authority) FirstToExpire
     {
         get

@@ -14,7 +14,9 @@ internal sealed record TlsCredentials(
     /// <summary>The server certificate and the intermediate ones that are sent with it.</summary>
     public X509Certificate2[] ServerChain => ChainOf(Server);
 
-    /// <summary>The TLS client certificate and its intermediate certificates; empty unless a client certificate is configured separately from the server certificate.</summary>
+    /// <summary>
+    /// The TLS client certificate and its intermediate certificates; empty unless a client certificate is configured separately from the server certificate.
+    /// </summary>
     public X509Certificate2[] ClientChain => Client == Server ? [] : ChainOf(Client);
 
     private static X509Certificate2[] ChainOf(SslStreamCertificateContext? context) =>

@@ -183,7 +183,10 @@ internal sealed class TlsIo : SocketIo
         }
     }
 
-    /// <summary>Starts a read from the TLS stream. If another thread has just closed the stream, it throws synchronously, which would crash the process on a socket thread; the exception is therefore returned as a failed task.</summary>
+    /// <summary>
+    /// Starts a read from the TLS stream. If another thread has just closed the stream, it throws synchronously, which would crash the process on a socket
+    /// thread; the exception is therefore returned as a failed task.
+    /// </summary>
     private ValueTask<int> BeginRead(Memory<byte> target)
     {
         try
@@ -253,7 +256,10 @@ internal sealed class TlsIo : SocketIo
         return _gathered.AsMemory(0, length);
     }
 
-    /// <summary>Whether a send must wait for the TLS handshake; if so, the sender is notified when the handshake is done. The waiting flag is set before the handshake's state is checked, so that the notification cannot be missed.</summary>
+    /// <summary>
+    /// Whether a send must wait for the TLS handshake; if so, the sender is notified when the handshake is done. The waiting flag is set before the handshake's
+    /// state is checked, so that the notification cannot be missed.
+    /// </summary>
     private bool WaitsForHandshake()
     {
         Interlocked.Exchange(ref _sendWaits, 1);

@@ -2,7 +2,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>Decides whether reloaded TLS certificates may replace those in use. Only the ones that changed are validated, so an expired server certificate does not block an update of the CA certificates.</summary>
+/// <summary>
+/// Decides whether reloaded TLS certificates may replace those in use. Only the ones that changed are validated, so an expired server certificate does not
+/// block an update of the CA certificates.
+/// </summary>
 internal static class TlsReloadCheck
 {
     /// <summary>Returns whether any certificate differs.</summary>

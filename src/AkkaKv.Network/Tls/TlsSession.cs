@@ -56,7 +56,8 @@ public sealed class TlsSession : IDisposable
                 await session.Stream.AuthenticateAsClientAsync(context.ClientOptions(host), CancellationToken.None).ConfigureAwait(false);
             }
 
-            // Check for cancellation again. The certificate is validated after the last socket read, so the handshake can succeed even though cancellation has closed the socket.
+            // Check for cancellation again. The certificate is validated after the last socket read, so the handshake can succeed even though cancellation has
+            // closed the socket.
             cancellation.ThrowIfCancellationRequested();
             session.Encrypted.ContinuesInPool = false;
             return session;

@@ -7,7 +7,10 @@ namespace AkkaKv.Node.Certificates;
 /// <summary>Warns in the log before a certificate in use expires, more often as the time comes closer.</summary>
 internal sealed class CertificateExpiry(TlsContext tls, ILog log)
 {
-    /// <summary>Expiry warnings are logged only once the remaining fraction of a certificate's lifetime is this small. cert-manager and ACME clients renew when a third is left, so a working renewal never causes a warning.</summary>
+    /// <summary>
+    /// Expiry warnings are logged only once the remaining fraction of a certificate's lifetime is this small. cert-manager and ACME clients renew when a third
+    /// is left, so a working renewal never causes a warning.
+    /// </summary>
     private const double WarningShare = 0.2;
 
     private static readonly TimeSpan WarningMax = TimeSpan.FromDays(30);

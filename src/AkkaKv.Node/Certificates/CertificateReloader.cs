@@ -24,7 +24,10 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
     private IDisposable? _timer;
     private bool _isDisposed;
 
-    /// <summary>The TLS settings and the listing of the CA directory from when the file watcher last read the certificates. Only the watcher's thread accesses this field.</summary>
+    /// <summary>
+    /// The TLS settings and the listing of the CA directory from when the file watcher last read the certificates. Only the watcher's thread accesses this
+    /// field.
+    /// </summary>
     private (TlsSettings Settings, string[] Directory) _listed = (tls.Settings, []);
 
     /// <summary>Starts watching the certificate files, now or when CONFIG SET names the first file.</summary>
@@ -120,7 +123,8 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
         log.Info("Reloaded the TLS certificates: {0}",
             string.Join(", ", _expiry.Describe(machine.Clock.UtcNow).Select(certificate => $"{certificate.Kind} valid until {certificate.ExpiresAt:u}")));
 
-        // Only warn if this node's own certificate is no longer trusted after the reload. The configured CAs may be meant only for clients, and removing a CA must take effect in any case.
+        // Only warn if this node's own certificate is no longer trusted after the reload. The configured CAs may be meant only for clients, and removing a CA
+        // must take effect in any case.
         if (trustedItself && !tls.TrustsOwnCertificate())
         {
             log.Warning("{0} is not issued by a trusted authority, so processes with the same authorities refuse it. "

@@ -9,7 +9,10 @@ namespace AkkaKv.Node.Cluster;
 /// <param name="stableAfterMs">How long a member must be unreachable before the side with the majority of sentinels removes it.</param>
 internal sealed class DowningPolicy(long stableAfterMs)
 {
-    /// <summary>The factor by which a partition side without a majority of the sentinels waits longer before it removes unreachable members. It must still remove them eventually, because the other sentinels may be dead.</summary>
+    /// <summary>
+    /// The factor by which a partition side without a majority of the sentinels waits longer before it removes unreachable members. It must still remove them
+    /// eventually, because the other sentinels may be dead.
+    /// </summary>
     private const int MinorityFactor = 4;
 
     private Dictionary<string, long> _cutOffForMs = [];

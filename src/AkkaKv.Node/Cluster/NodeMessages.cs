@@ -7,7 +7,10 @@ namespace AkkaKv.Node.Cluster;
 /// <summary>A message between the nodes of a cluster. The set is closed: <see cref="NodeMessageSerializer"/> lists every type.</summary>
 public abstract record NodeMessage;
 
-/// <summary>A message that a sentinel pushes to the cluster's nodes. It can reach a process from another cluster that has just reused a node's address, before the two have exchanged cluster ids.</summary>
+/// <summary>
+/// A message that a sentinel pushes to the cluster's nodes. It can reach a process from another cluster that has just reused a node's address, before the two
+/// have exchanged cluster ids.
+/// </summary>
 public abstract record SentinelNotice : NodeMessage
 {
     /// <summary>The sender's cluster id (see <see cref="ClusterIds"/>); empty in an answer to an announcement, and from earlier versions.</summary>
@@ -42,7 +45,10 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     /// <summary>The node's <c>akkakv.zone</c>, for the status; empty from earlier versions.</summary>
     public string Zone { get; init; } = "";
 
-    /// <summary>What the announcing node reports about its saved slot map (<see cref="Witness"/>). A data node of an earlier AkkaKv version reports nothing, and is treated as having no saved slot map.</summary>
+    /// <summary>
+    /// What the announcing node reports about its saved slot map (<see cref="Witness"/>). A data node of an earlier AkkaKv version reports nothing, and is
+    /// treated as having no saved slot map.
+    /// </summary>
     internal ClusterHistoryEvidence? EffectiveWitness =>
         Witness ?? (Roles.Contains(RoleNames.Data) ? new ClusterHistoryEvidence(MasterName, ShardSize: 1, HasQuorum: false, MapVersion: 0) : null);
 }
@@ -51,7 +57,10 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
 /// <param name="Requests">The CONFIG SET, ACL SETUSER and ACL DELUSER commands that reproduce the changes made through routers.</param>
 public sealed record SettingsUpdate(IReadOnlyList<byte[][]> Requests) : NodeMessage;
 
-/// <summary>A sentinel asks a data node for the saved slot map whose version the node has announced. Nodes of earlier AkkaKv versions announce no map, so they never get this request.</summary>
+/// <summary>
+/// A sentinel asks a data node for the saved slot map whose version the node has announced. Nodes of earlier AkkaKv versions announce no map, so they never get
+/// this request.
+/// </summary>
 public sealed record SlotMapRequest : NodeMessage;
 
 /// <summary>A data node's answer to <see cref="SlotMapRequest"/>.</summary>

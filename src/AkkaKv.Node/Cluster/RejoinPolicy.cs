@@ -3,13 +3,22 @@ namespace AkkaKv.Node.Cluster;
 /// <summary>Decides whether a node leaves its cluster and rejoins, when another node answers that it is not a member of that node's cluster.</summary>
 internal static class RejoinPolicy
 {
-    /// <summary>How many consecutive "not a member" answers (one per second) a node must get before it leaves the cluster and rejoins. One is not enough, because other members may not have heard of its join yet.</summary>
+    /// <summary>
+    /// How many consecutive "not a member" answers (one per second) a node must get before it leaves the cluster and rejoins. One is not enough, because other
+    /// members may not have heard of its join yet.
+    /// </summary>
     private const int AnswersMin = 3;
 
-    /// <summary>How many consecutive "not a member" answers a node must get before it leaves its cluster to join the other node's, when the other node may be about to switch clusters instead.</summary>
+    /// <summary>
+    /// How many consecutive "not a member" answers a node must get before it leaves its cluster to join the other node's, when the other node may be about to
+    /// switch clusters instead.
+    /// </summary>
     private const int AnswersInDoubt = 10;
 
-    /// <summary>How many "not a member" answers a newly joined node must get before it concludes that it was removed. The number is high because not every member may have heard of the join yet, and gossip is slow on a busy machine.</summary>
+    /// <summary>
+    /// How many "not a member" answers a newly joined node must get before it concludes that it was removed. The number is high because not every member may
+    /// have heard of the join yet, and gossip is slow on a busy machine.
+    /// </summary>
     private const int AnswersWhileJoining = 30;
 
     /// <summary>
@@ -20,7 +29,10 @@ internal static class RejoinPolicy
     /// <param name="isUp">Whether every member has seen this node join.</param>
     public static bool WasRemoved(int answers, bool isUp) => answers >= (isUp ? AnswersMin : AnswersWhileJoining);
 
-    /// <summary>Whether a node that was removed from the cluster accepts the removal and rejoins. If not, it removes the node that reported the removal, because a partition with few sentinels must not force the rest of the cluster to restart.</summary>
+    /// <summary>
+    /// Whether a node that was removed from the cluster accepts the removal and rejoins. If not, it removes the node that reported the removal, because a
+    /// partition with few sentinels must not force the rest of the cluster to restart.
+    /// </summary>
     /// <param name="own">The cluster as this node still sees it.</param>
     /// <param name="other">The cluster that removed this node.</param>
     public static bool AcceptsRemoval(ClusterRank own, ClusterRank other) => 2 * other.SentinelCount >= own.SentinelCount;
@@ -31,13 +43,15 @@ internal static class RejoinPolicy
     /// <param name="other">The other node's answer, which describes the other cluster.</param>
     public static bool JoinsOtherCluster(int answers, ClusterRank own, OtherClusterNotice other)
     {
-        // The other node runs an earlier version, which sends no cluster rank to compare. In that case this node joins the other cluster only if it is the sole member of its own.
+        // The other node runs an earlier version, which sends no cluster rank to compare. In that case this node joins the other cluster only if it is the sole
+        // member of its own.
         if (other.Rank is not { } rank)
         {
             return own.MemberCount == 1 && answers >= (other.MemberCount > 1 ? AnswersMin : AnswersInDoubt);
         }
 
-        // Require more "not a member" answers before switching clusters, unless this node is alone or its cluster has fewer sentinels. A node that was removed and has not noticed yet still counts all sentinels as members of its cluster.
+        // Require more "not a member" answers before switching clusters, unless this node is alone or its cluster has fewer sentinels. A node that was removed
+        // and has not noticed yet still counts all sentinels as members of its cluster.
         return own.IsBelow(rank) && answers >= (own.SentinelCount < rank.SentinelCount || own.MemberCount == 1 ? AnswersMin : AnswersInDoubt);
     }
 }

@@ -4,7 +4,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Cluster;
 
-/// <summary>The state that a node keeps when it rejoins the cluster with a new actor system. Each property is written by one actor, which stops before its replacement in the new system reads the property.</summary>
+/// <summary>
+/// The state that a node keeps when it rejoins the cluster with a new actor system. Each property is written by one actor, which stops before its replacement
+/// in the new system reads the property.
+/// </summary>
 public sealed class RejoinState
 {
     /// <summary>

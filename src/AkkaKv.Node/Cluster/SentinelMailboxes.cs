@@ -4,7 +4,11 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.Cluster;
 
 /// <summary>The sentinels that a data node talks to: those among the members, and the seed nodes.</summary>
-/// <remarks>Seed nodes are included so that a restarted data node can reach the sentinels before it rejoins the cluster. After a kill, it rejoins only when the others agree that its former process is gone. That can take ten seconds, and the node may be master long before then. A seed node that is not a sentinel drops the messages.</remarks>
+/// <remarks>
+/// Seed nodes are included so that a restarted data node can reach the sentinels before it rejoins the cluster. After a kill, it rejoins only when the others
+/// agree that its former process is gone. That can take ten seconds, and the node may be master long before then. A seed node that is not a sentinel drops the
+/// messages.
+/// </remarks>
 internal sealed class SentinelMailboxes(IClusterLinks links)
 {
     private readonly Dictionary<HostPort, IMailbox> _sentinels = links.Seeds.Distinct().ToDictionary(seed => seed, seed => links.At(seed, ActorNames.Sentinel));

@@ -9,7 +9,10 @@ internal static class SlotMapLayout
     /// <summary>The most replicas per shard that a message may list.</summary>
     public const int ReplicasMax = 1000;
 
-    /// <summary>Serialises a slot map; null is written as version 0. Signs serve as flags: the map's version is negated if a list of slot moves follows, and a slot range's version is negated if its previous owner handed it over.</summary>
+    /// <summary>
+    /// Serialises a slot map; null is written as version 0. Signs serve as flags: the map's version is negated if a list of slot moves follows, and a slot
+    /// range's version is negated if its previous owner handed it over.
+    /// </summary>
     public static void Write(BinaryWriter writer, SlotMap? map)
     {
         writer.Write(map is { Moves.Count: > 0 } ? -map.Version : map?.Version ?? 0);

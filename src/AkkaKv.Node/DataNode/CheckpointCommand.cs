@@ -8,13 +8,20 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Implements CHECKPOINT. A backup sends each master CHECKPOINT MARK, which makes the master note its replication position and hold back its replies to later writes. The backup commits the checkpoint once all masters have answered. Unless a master's hold timed out, no later write was acknowledged until every master had noted its position, so the positions form a consistent state of the cluster. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// Implements CHECKPOINT. A backup sends each master CHECKPOINT MARK, which makes the master note its replication position and hold back its replies to later
+/// writes. The backup commits the checkpoint once all masters have answered. Unless a master's hold timed out, no later write was acknowledged until every
+/// master had noted its position, so the positions form a consistent state of the cluster. Used only inside the keyspace actor.
+/// </summary>
 /// <remarks>
 /// A checkpoint delays only replies, in the <see cref="CommitGate"/>, not commands. It does not affect pauses, expiry, eviction or replication.
 /// </remarks>
 internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine engine, ReplicationController replication, CommitGate gate) : ICheckpoints
 {
-    /// <summary>How late a long timer may fire, in milliseconds. The timer that ends a backup checkpoint's hold on replies is set this much early, and the remaining time is waited out one millisecond at a time.</summary>
+    /// <summary>
+    /// How late a long timer may fire, in milliseconds. The timer that ends a backup checkpoint's hold on replies is set this much early, and the remaining
+    /// time is waited out one millisecond at a time.
+    /// </summary>
     private const long TimerSlackMs = 4;
 
     private readonly Dictionary<long, OpenCheckpointMark> _marks = [];
@@ -70,7 +77,8 @@ internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine e
             return;
         }
 
-        // Report the checkpoint as inconsistent if this master's slots have changed since CHECKPOINT MARK: a slot that moved away may have been written on a shard that was not holding back its replies.
+        // Report the checkpoint as inconsistent if this master's slots have changed since CHECKPOINT MARK: a slot that moved away may have been written on a
+        // shard that was not holding back its replies.
         session.Reply.Integer(hasLasted && mark.Slots == ListServedSlots() ? 1 : 0);
         (session.Host as ClientConnection)?.NextReply = ReplyWaitCondition.AsWrite;
     }

@@ -46,7 +46,10 @@ internal sealed class ConfigurationRewrite
         var file => Write(() => DurableFiles.Rewrite(_disk, file, RedisConfRewriter.Rewrite(_disk.ReadAllBytes(file), PresentValues()))),
     };
 
-    /// <summary>The current parameter values that CONFIG REWRITE writes to a redis.conf. No line is added for a value from a secret file or a maxmemory relative to the container's memory, because the line would override what the next start computes.</summary>
+    /// <summary>
+    /// The current parameter values that CONFIG REWRITE writes to a redis.conf. No line is added for a value from a secret file or a maxmemory relative to the
+    /// container's memory, because the line would override what the next start computes.
+    /// </summary>
     private IEnumerable<RedisConfParameter> PresentValues() =>
         RedisConfValues.Of(_engine.Settings, _engine.Definitions.GetUserLines(), RedisDefaults.CreateSettings())
         .Where(parameter => !ComesFromFile(ConfigTable.Find(parameter.Name)))
@@ -105,7 +108,10 @@ internal sealed class ConfigurationRewrite
     private bool WasKept(ConfigParameter parameter) =>
         RedisParameters.ToSettings(parameter, _atStart[parameter.Name]).Any(setting => _settings.Rewritten.Contains(setting.Path));
 
-    /// <summary>The settings that CONFIG REWRITE saves for ACL users: all users if any has changed, with a null text for a deleted user. Empty if there is an ACL file, which ACL SAVE writes instead.</summary>
+    /// <summary>
+    /// The settings that CONFIG REWRITE saves for ACL users: all users if any has changed, with a null text for a deleted user. Empty if there is an ACL file,
+    /// which ACL SAVE writes instead.
+    /// </summary>
     private IEnumerable<(string Path, string? Text)> ChangedUsers()
     {
         var lines = _engine.Definitions.GetUserLines();

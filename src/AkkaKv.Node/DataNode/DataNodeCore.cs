@@ -107,7 +107,8 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
         switch (message)
         {
             case ClientConnection { IsReplica: false } when _parts.Stop.IsStopped:
-                // Ignore requests from clients once the node has stopped, because their writes would not reach the disk. Replica connections are still served, so that they can confirm offsets.
+                // Ignore requests from clients once the node has stopped, because their writes would not reach the disk. Replica connections are still served,
+                // so that they can confirm offsets.
                 break;
             case IKeyspaceWork work:
                 work.Execute(_turn);
@@ -190,11 +191,13 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
 
     private bool TryReleaseAssignment(ReleaseAssignment request)
     {
-        // A replica can safely leave its shard if it is not a quorum member, or if it is empty and has never had a master: it then holds no data that exists nowhere else.
+        // A replica can safely leave its shard if it is not a quorum member, or if it is empty and has never had a master: it then holds no data that exists
+        // nowhere else.
         var isSurplus = _replication.Quorum.Report is { Members.Count: > 0 } report && !report.Members.Contains(report.Name);
         var isBlank = _replication.Quorum is { Report.Epoch: 0, HasKeys: false };
 
-        // In a shard without a quorum, a replica may hold the only copy of the data. It may therefore leave only while it is still connected to the master named in the release request.
+        // In a shard without a quorum, a replica may hold the only copy of the data. It may therefore leave only while it is still connected to the master
+        // named in the release request.
         var isDismissed = !_replication.Quorum.IsOn && _replication.IsMasterLinkUp && _replication.GetFacts().Master is { } master
             && request.Master == new ShardNode(master.Host, master.Port);
         return _engine.Slots.TryGiveUpAssignment(request.IsByOperator || isSurplus || isBlank || isDismissed);

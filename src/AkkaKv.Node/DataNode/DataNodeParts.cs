@@ -12,7 +12,10 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>Builds the parts of a data node and connects them.</summary>
-/// <remarks>The command engine and three components (replication, saving and <see cref="ServerControl"/>) call each other. The three are constructed before the engine, and reach it and other later components through <see cref="DataNodeParts"/>, which they must not do in their constructors.</remarks>
+/// <remarks>
+/// The command engine and three components (replication, saving and <see cref="ServerControl"/>) call each other. The three are constructed before the engine,
+/// and reach it and other later components through <see cref="DataNodeParts"/>, which they must not do in their constructors.
+/// </remarks>
 internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDisposable
 {
     private readonly IDisk _disk;

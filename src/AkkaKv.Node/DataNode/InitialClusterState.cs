@@ -15,7 +15,8 @@ internal static class InitialClusterState
         var gateway = settings.Gateway;
         var isAnnounced = gateway.AnnounceHost.Length > 0;
 
-        // A node that waits to be added to a cluster, and has no announced host, starts with the loopback address. It learns its real address from its clients' connections.
+        // A node that waits to be added to a cluster, and has no announced host, starts with the loopback address. It learns its real address from its clients'
+        // connections.
         var host = settings.AwaitedCluster is not null && !isAnnounced ? IPAddress.Loopback.ToString() : gateway.ReachableHost;
         var self = new ShardNode(host, gateway.ReachablePort);
         var cluster = new ClusterState(settings.Replication.MasterName, self, new SentinelTimings().LeaseMaxMs)

@@ -29,7 +29,9 @@ internal sealed record PrepareStop(bool IsForced, bool IsInterrupt = false)
 internal sealed record PrepareStopResult(string? Unsaved);
 
 /// <summary>Asks the node to give up its shard assignment. Answered with a <see cref="ReleaseAssignmentResult"/>.</summary>
-/// <param name="IsByOperator">True if an operator asked the node to give up its shard assignment. False if a sentinel asked, which may not know yet that the shard has received slots.</param>
+/// <param name="IsByOperator">
+/// True if an operator asked the node to give up its shard assignment. False if a sentinel asked, which may not know yet that the shard has received slots.
+/// </param>
 /// <param name="Master">The master that no longer needs this replica. It is set only in a shard without a write quorum.</param>
 internal sealed record ReleaseAssignment(bool IsByOperator, ShardNode? Master = null);
 

@@ -8,7 +8,10 @@ namespace AkkaKv.Node.DataNode;
 /// </summary>
 internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeyspaceWork, IThreadPoolWorkItem
 {
-    /// <summary>The number of consecutive latency checks without keyspace activity after which a probe message is sent to measure the keyspace actor's delay. By default, its periodic timer makes even an idle keyspace active once per two checks.</summary>
+    /// <summary>
+    /// The number of consecutive latency checks without keyspace activity after which a probe message is sent to measure the keyspace actor's delay. By
+    /// default, its periodic timer makes even an idle keyspace active once per two checks.
+    /// </summary>
     private const int QuietChecksMax = 2;
 
     private KeyspaceWorkContext? _turn;
@@ -24,9 +27,13 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
     /// <summary>Whether the last check found the keyspace between two messages, with at least one message handled since the check before.</summary>
     public bool IsIdle { get; private set; }
 
-    /// <summary>Returns how long the pending probe message has waited for the keyspace, in milliseconds. If none is pending, returns 0 and sends a new probe if needed.</summary>
+    /// <summary>
+    /// Returns how long the pending probe message has waited for the keyspace, in milliseconds. If none is pending, returns 0 and sends a new probe if needed.
+    /// </summary>
     /// <param name="now">The current monotonic time in milliseconds.</param>
-    /// <param name="lateMs">How long this latency check was postponed because the keyspace was idle. That time is counted as part of a new probe's wait.</param>
+    /// <param name="lateMs">
+    /// How long this latency check was postponed because the keyspace was idle. That time is counted as part of a new probe's wait.
+    /// </param>
     public long Check(long now, long lateMs)
     {
         IsIdle = false;
@@ -56,7 +63,8 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
         _askedAt = isBetweenTurns ? _progressAt : now - lateMs;
         _isWaiting = true;
 
-        // Post the probe message from a worker thread. Otherwise the keyspace actor would run inline on the calling thread, and keep it busy with all messages that arrive meanwhile.
+        // Post the probe message from a worker thread. Otherwise the keyspace actor would run inline on the calling thread, and keep it busy with all messages
+        // that arrive meanwhile.
         workers.Run(this);
         return 0;
     }

@@ -46,7 +46,10 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, CommitGate commi
         _positionAtBegin = Commits.WriteOffset;
     }
 
-    /// <summary>Refreshes <see cref="NowMs"/> between two requests of a batch if slow commands have made it stale. With a stale time, a key with a short TTL, such as a lock, could be expired as soon as it is set.</summary>
+    /// <summary>
+    /// Refreshes <see cref="NowMs"/> between two requests of a batch if slow commands have made it stale. With a stale time, a key with a short TTL, such as a
+    /// lock, could be expired as soon as it is set.
+    /// </summary>
     public void RefreshTime()
     {
         if (Engine.CommandEndedAtNanoseconds - _timeReadAtNanoseconds >= TimeAgeMaxNanoseconds)
@@ -72,10 +75,16 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, CommitGate commi
     /// </summary>
     public bool MayAnswer() => Engine.Propagation.Changes == _changesAtBegin || MayAnswerLate();
 
-    /// <summary>Whether this node may still acknowledge writes that it executed while handling an earlier message. False if its write lease has expired since; see <see cref="MayAnswer"/>.</summary>
+    /// <summary>
+    /// Whether this node may still acknowledge writes that it executed while handling an earlier message. False if its write lease has expired since; see
+    /// <see cref="MayAnswer"/>.
+    /// </summary>
     public bool MayAnswerLate() => fence is null || Commits.Quorum is { IsOn: true } || Engine.Replication.IsReplica || fence.Holds();
 
-    /// <summary>Called before this node stops being the master of its quorum. Replies that are already buffered will report success only if a majority of the data nodes has the writes.</summary>
+    /// <summary>
+    /// Called before this node stops being the master of its quorum. Replies that are already buffered will report success only if a majority of the data nodes
+    /// has the writes.
+    /// </summary>
     public void GiveUpQuorum()
     {
         Commits.GiveUpQuorum();

@@ -13,7 +13,9 @@ internal static class LateRequestForwarder
     /// <summary>The timeout for a forwarded request. It is long because the new master may have to wait for its lease first.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Starts forwarding a request that arrived after this node's handover to the current master. The reply is posted to <paramref name="keyspace"/>.</summary>
+    /// <summary>
+    /// Starts forwarding a request that arrived after this node's handover to the current master. The reply is posted to <paramref name="keyspace"/>.
+    /// </summary>
     public static void Begin(Machine machine, ForwardedClientRequest late, UpstreamSettings master, Credentials credentials, TlsContext? tls, IMailbox keyspace)
     {
         var request = new RespRequest(new ConnectRequest(master.Host, master.Port, tls), late.Request, late.PrecedingReplyCount + 1, Timeout)
@@ -30,7 +32,10 @@ internal static class LateRequestForwarder
     }
 }
 
-/// <summary>Delivers the new master's reply to a request that this node forwarded after handing over its master role. The reply is empty if the new master did not answer.</summary>
+/// <summary>
+/// Delivers the new master's reply to a request that this node forwarded after handing over its master role. The reply is empty if the new master did not
+/// answer.
+/// </summary>
 internal sealed record LateRequestAnswered(ForwardedClientRequest Late, byte[] Reply, bool WasSent) : IKeyspaceWork
 {
     public void Execute(KeyspaceWorkContext turn) => turn.Engine.Events.EndLateRequest(Late, Reply, WasSent, turn.NowMs);

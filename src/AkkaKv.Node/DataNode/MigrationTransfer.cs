@@ -8,7 +8,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Performs MIGRATE's exchange with the target server: sends the keys, reads the replies and posts the result to the keyspace. MIGRATE's timeout applies to each network operation separately, and only the calling client is blocked.</summary>
+/// <summary>
+/// Performs MIGRATE's exchange with the target server: sends the keys, reads the replies and posts the result to the keyspace. MIGRATE's timeout applies to
+/// each network operation separately, and only the calling client is blocked.
+/// </summary>
 internal static class MigrationTransfer
 {
     /// <summary>The longest reply to AUTH, SELECT or RESTORE that is read. A server's errors are shorter.</summary>
@@ -51,7 +54,10 @@ internal static class MigrationTransfer
         && retry.Replies.All(index => IsError(first.Replies[index]))
         && retry.Replies.Any(index => first.Replies[index].StartsWith("-ERR Bad data format", StringComparison.Ordinal));
 
-    /// <summary>MIGRATE resends hashes in Valkey's format if the target refused them. This merges the replies to that retry into those of the first attempt. Unless the retry stored a hash or got BUSYKEY, its first error stands, so it is not deleted locally.</summary>
+    /// <summary>
+    /// MIGRATE resends hashes in Valkey's format if the target refused them. This merges the replies to that retry into those of the first attempt. Unless the
+    /// retry stored a hash or got BUSYKEY, its first error stands, so it is not deleted locally.
+    /// </summary>
     private static MigrationResult Merge(ValkeyMigrationRetry retry, MigrationResult first, MigrationResult second, int preliminaries)
     {
         if (second.Replies.Take(preliminaries).Any(IsError))

@@ -7,7 +7,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Applies a data node's configured passwords at startup and whenever a password file changes. At startup, a changed password in the configuration replaces the saved ones.</summary>
+/// <summary>
+/// Applies a data node's configured passwords at startup and whenever a password file changes. At startup, a changed password in the configuration replaces the
+/// saved ones.
+/// </summary>
 /// <remarks>
 /// CONFIG REWRITE and ACL SAVE write the default user with its passwords, which then override <c>gateway.password</c>. So the node records which password was
 /// configured at the time of the save. A redis.conf is the operator's own file, and is read as Redis reads it.
@@ -35,7 +38,8 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
     /// </summary>
     public bool Start()
     {
-        // Record the configured passwords and ACL users, for comparison between nodes. Leave out users from an ACL file or a redis.conf: the server rewrites those files, so they differ between nodes even if no operator edited them.
+        // Record the configured passwords and ACL users, for comparison between nodes. Leave out users from an ACL file or a redis.conf: the server rewrites
+        // those files, so they differ between nodes even if no operator edited them.
         Passwords.Declare(MarkOf(Password), MarkOf(MasterPassword), HasAclFile || Settings.ConfigFile is not null ? "" : Settings.DeclaredUserLines);
         var isOutdated = IsSavedPasswordOutdated();
         if (isOutdated)
@@ -82,7 +86,9 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
         }
     }
 
-    /// <summary>After the ACL users were saved to a file, records which password was configured at that time, so that a later start can detect a changed password.</summary>
+    /// <summary>
+    /// After the ACL users were saved to a file, records which password was configured at that time, so that a later start can detect a changed password.
+    /// </summary>
     public void Saved()
     {
         if (Settings.ConfigFile is not null)

@@ -22,7 +22,11 @@ internal enum RoleDecision
 /// Keeps a data node from acting as a master that the sentinels have replaced. A node that starts as a master serves no clients until a sentinel confirms it,
 /// or until a timeout passes without a notice from any sentinel. A master that learns of a newer master, after a pause or a partition, steps down at once.
 /// </summary>
-/// <remarks>This class redirects a replica only just after its start, when its configuration may name an old master. Later the sentinels redirect replicas themselves, in the order that <c>parallel-syncs</c> requires. It also promotes a node that starts as a replica although the sentinels name it as master; otherwise two nodes could follow each other after the whole shard restarts. Times are monotonic milliseconds.</remarks>
+/// <remarks>
+/// This class redirects a replica only just after its start, when its configuration may name an old master. Later the sentinels redirect replicas themselves,
+/// in the order that <c>parallel-syncs</c> requires. It also promotes a node that starts as a replica although the sentinels name it as master; otherwise two
+/// nodes could follow each other after the whole shard restarts. Times are monotonic milliseconds.
+/// </remarks>
 /// <param name="masterName">The name under which the sentinels watch this node's master.</param>
 /// <param name="startsAsMaster">Whether the configuration makes the node a master.</param>
 /// <param name="deadline">The time at which the node stops waiting for a sentinel.</param>

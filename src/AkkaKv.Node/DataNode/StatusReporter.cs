@@ -29,7 +29,8 @@ internal sealed class StatusReporter(DataNodeContext context, CommandEngine engi
             return;
         }
 
-        // When a planned failover begins, tell the routers to hold new requests until there is a new master. If a sentinel requested the failover, it has already told them.
+        // When a planned failover begins, tell the routers to hold new requests until there is a new master. If a sentinel requested the failover, it has
+        // already told them.
         if (replication.IsFailingOver && !_wasFailingOver)
         {
             context.Shell.Announcer.Post(new HandoverNotice(context.ShardName));
@@ -47,7 +48,9 @@ internal sealed class StatusReporter(DataNodeContext context, CommandEngine engi
         context.Shell.Announcer.Post(status);
     }
 
-    /// <summary>Reads the node's status for the sentinels. This method runs at every tick of the server's periodic timer, so it gathers much less than INFO does.</summary>
+    /// <summary>
+    /// Reads the node's status for the sentinels. This method runs at every tick of the server's periodic timer, so it gathers much less than INFO does.
+    /// </summary>
     private DataNodeStatus ReadStatus()
     {
         var master = replication.Upstream;

@@ -23,7 +23,10 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
     /// <summary>Whether the master's clients wait for this node's confirmations. Safe from any thread.</summary>
     public bool HasQuorum => quorum.IsOn;
 
-    /// <summary>Sets the replication offset up to which this quorum member has written the append-only file, and so may confirm writes. Pass null if there is no such file. Returns whether the offset has changed.</summary>
+    /// <summary>
+    /// Sets the replication offset up to which this quorum member has written the append-only file, and so may confirm writes. Pass null if there is no such
+    /// file. Returns whether the offset has changed.
+    /// </summary>
     public bool SetKept(long? offset)
     {
         var kept = offset ?? long.MaxValue;
@@ -36,7 +39,10 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
         return true;
     }
 
-    /// <summary>Sets the replication offset up to which the append-only file is fsynced; pass null if there is no such file. Returns true if the offset that the master asked this replica to confirm is now reached.</summary>
+    /// <summary>
+    /// Sets the replication offset up to which the append-only file is fsynced; pass null if there is no such file. Returns true if the offset that the master
+    /// asked this replica to confirm is now reached.
+    /// </summary>
     public bool SetFsynced(long? offset)
     {
         Volatile.Write(ref _fsynced, offset ?? -1);
@@ -49,7 +55,10 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
         return true;
     }
 
-    /// <summary>Resets the fsynced offset after a snapshot has replaced the data in memory. The reset cannot be left to the next <see cref="SetFsynced"/> call, because the replication link could confirm the stale offset to the master before then.</summary>
+    /// <summary>
+    /// Resets the fsynced offset after a snapshot has replaced the data in memory. The reset cannot be left to the next <see cref="SetFsynced"/> call, because
+    /// the replication link could confirm the stale offset to the master before then.
+    /// </summary>
     public void DataReplaced()
     {
         if (Fsynced is not null)

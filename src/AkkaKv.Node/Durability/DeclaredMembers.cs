@@ -13,7 +13,9 @@ internal sealed class DeclaredMembers(QuorumSettings settings)
 
     /// <summary>Replaces the declared quorum members. Returns why the new list is refused, or null.</summary>
     /// <param name="nodes">The members as <c>host:port</c>, separated by spaces.</param>
-    /// <param name="mayLend">Whether the quorum may have one member fewer than its configured minimum, because the sentinels are swapping one of its replicas with another shard's.</param>
+    /// <param name="mayLend">
+    /// Whether the quorum may have one member fewer than its configured minimum, because the sentinels are swapping one of its replicas with another shard's.
+    /// </param>
     public string? Change(string nodes, bool mayLend)
     {
         var declared = new List<string>();

@@ -46,7 +46,9 @@ internal sealed class MasterReplacementMonitor(WriteFence? fence, ILog log)
         }
     }
 
-    /// <summary>Asks the sentinels to promote another node if this master does not lead its quorum yet and another member has more data. Call it several times a second.</summary>
+    /// <summary>
+    /// Asks the sentinels to promote another node if this master does not lead its quorum yet and another member has more data. Call it several times a second.
+    /// </summary>
     public void CheckForMemberAhead(QuorumLeadership? leadership, long nowMs)
     {
         if (leadership is not { IsMarked: false, MemberAhead: { } superior } || nowMs - _madeRoomAt < RequestIntervalMs)

@@ -67,7 +67,10 @@ internal sealed class MasterWriteGuard(WriteFence? fence, ShardQuorum quorum, Fu
         return hasChanged;
     }
 
-    /// <summary>Tells the command engine whether it may serve requests in a shard with a quorum. In such a shard, reads also need the master's lease, and writes need a majority of the quorum members to be connected.</summary>
+    /// <summary>
+    /// Tells the command engine whether it may serve requests in a shard with a quorum. In such a shard, reads also need the master's lease, and writes need a
+    /// majority of the quorum members to be connected.
+    /// </summary>
     private void ShowQuorum(WriteFence lease, MasterWritePermission right, bool isReplica)
     {
         var access = engine().Shard;

@@ -7,7 +7,11 @@ namespace AkkaKv.Node.Durability;
 /// Keeps a data node's <see cref="QuorumMemberState"/> in quorum.json, so that the node knows after a start whether it still has every write that it confirmed.
 /// Used only inside the keyspace actor, except <see cref="MayConfirm"/>.
 /// </summary>
-/// <remarks>The file quorum.json records whether the node has every write that it confirmed, and must be correct whenever the process or the machine stops. So a weaker claim is fsynced before the node acts on it, and a stronger claim is written only when the data files have caught up. While the file claims too much and cannot be replaced, the node confirms no writes.</remarks>
+/// <remarks>
+/// The file quorum.json records whether the node has every write that it confirmed, and must be correct whenever the process or the machine stops. So a weaker
+/// claim is fsynced before the node acts on it, and a stronger claim is written only when the data files have caught up. While the file claims too much and
+/// cannot be replaced, the node confirms no writes.
+/// </remarks>
 /// <param name="standing">The node's quorum membership state, which is persisted in quorum.json.</param>
 /// <param name="history">The node's replication history.</param>
 /// <param name="file">The file quorum.json.</param>
@@ -71,7 +75,10 @@ internal sealed class MemberStateJournal(
     /// <summary>Why the node confirms no writes; null if the node is not blocked.</summary>
     public string? Problem => _isBlocked ? $"confirms no writes, because quorum.json cannot be written: {_problem}" : null;
 
-    /// <summary>Restores only the list of quorum members from quorum.json, before the node loads its data. The file is not written until <see cref="Loaded"/>, so an interrupted start leaves it unchanged.</summary>
+    /// <summary>
+    /// Restores only the list of quorum members from quorum.json, before the node loads its data. The file is not written until <see cref="Loaded"/>, so an
+    /// interrupted start leaves it unchanged.
+    /// </summary>
     public void Begin()
     {
         if (_memory is { } memory)
@@ -87,7 +94,10 @@ internal sealed class MemberStateJournal(
         return StartupDataVerdict.Of(_memory, files, boot);
     }
 
-    /// <summary>Called once the node has loaded its data and replication history. Rewrites quorum.json without the entry for the last clean shutdown, which no longer applies.</summary>
+    /// <summary>
+    /// Called once the node has loaded its data and replication history. Rewrites quorum.json without the entry for the last clean shutdown, which no longer
+    /// applies.
+    /// </summary>
     public void Loaded()
     {
         var verdict = Examine(_files);
@@ -239,7 +249,8 @@ internal sealed class MemberStateJournal(
             QuorumFileContent.CurrentFormat, epoch, members, isWhole, id, markedAt, _end?.Offset, _end?.StreamDatabase ?? 0, _keptBy, boot, _keptUntil,
             [.. _earlier]);
 
-        // Skip the fsync if only the epoch or replication id has changed and quorum.json does not claim that writes survive a power loss. A failover then does not wait for the disk.
+        // Skip the fsync if only the epoch or replication id has changed and quorum.json does not claim that writes survive a power loss. A failover then does
+        // not wait for the disk.
         var isDurable = change != MemberStateChangeKind.Advances || _keptBy == DurabilityLevel.Disk || _end is not null || _problem is not null;
         try
         {

@@ -15,7 +15,10 @@ internal sealed class MemberStateMessages(string shardName, string path)
             + "copy the backup into each, start them, "
         + $"and send a sentinel {AcceptLoss}.";
 
-    /// <summary>The startup log message that says whether the node still has all the writes that it confirmed. For <see cref="StartupDataState.Replaced"/>, the reason why the node refuses to start.</summary>
+    /// <summary>
+    /// The startup log message that says whether the node still has all the writes that it confirmed. For <see cref="StartupDataState.Replaced"/>, the reason
+    /// why the node refuses to start.
+    /// </summary>
     public string Start(StartupDataState kind, long epoch, long offset) => kind switch
     {
         StartupDataState.FirstStart => "This node starts without data. It counts in the quorum once a master has admitted it.",

@@ -2,7 +2,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>Saves a copy of this node's data before a full resynchronisation overwrites them, unless the master is proven to have all of that data. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// Saves a copy of this node's data before a full resynchronisation overwrites them, unless the master is proven to have all of that data. Used only inside the
+/// keyspace actor.
+/// </summary>
 /// <param name="quorum">This node's membership in the write quorum of its shard.</param>
 /// <param name="history">The node's replication history.</param>
 /// <param name="keepAside">Keeps a copy of the node's data, for the given reason. Returns an error text, or null.</param>

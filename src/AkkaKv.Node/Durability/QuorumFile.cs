@@ -82,7 +82,8 @@ internal sealed class QuorumFile(IDisk disk, string directory)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // A failed fsync can be ignored, because no acknowledged write depends on it: if quorum.json is missing or damaged, the node is not assumed to have any writes.
+            // A failed fsync can be ignored, because no acknowledged write depends on it: if quorum.json is missing or damaged, the node is not assumed to have
+            // any writes.
         }
     }
 }

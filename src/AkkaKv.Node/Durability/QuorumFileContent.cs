@@ -18,7 +18,10 @@ namespace AkkaKv.Node.Durability;
 /// <param name="KeptBy">The durability level of the writes that the node confirms.</param>
 /// <param name="Boot">The machine's boot id when the file was written.</param>
 /// <param name="KeptUntil">An offset that the append-only file had reached when quorum.json was written; null if unknown.</param>
-/// <param name="Earlier">The node's previous states as a quorum member, oldest first. They are kept as long as the data files may not yet contain the master's latest epoch announcement or replication id.</param>
+/// <param name="Earlier">
+/// The node's previous states as a quorum member, oldest first. They are kept as long as the data files may not yet contain the master's latest epoch
+/// announcement or replication id.
+/// </param>
 internal sealed record QuorumFileContent(
     int Format,
     long Epoch,

@@ -76,13 +76,18 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>Whether this master may append to its replication stream.</summary>
     public bool MayAppend => _leadership is null or { IsMarked: true };
 
-    /// <summary>Whether the node is serving clients as the master of a quorum while the keyspace handles its current message. If so, replies may be sent only while the master's lease is valid.</summary>
+    /// <summary>
+    /// Whether the node is serving clients as the master of a quorum while the keyspace handles its current message. If so, replies may be sent only while the
+    /// master's lease is valid.
+    /// </summary>
     public bool ServesByLease { get; private set; }
 
     /// <summary>Whether the node holds any key.</summary>
     public bool HasKeys => _host.HasKeys;
 
-    /// <summary>Whether replies must wait, because they could expose data that is not yet on a majority of the data nodes or that another master may have changed.</summary>
+    /// <summary>
+    /// Whether replies must wait, because they could expose data that is not yet on a majority of the data nodes or that another master may have changed.
+    /// </summary>
     public bool HoldsReplies => _leadership is { } leadership && !(leadership.HasCommitted(_history.Offset) && HoldsLease(leadership));
 
     /// <summary>The replication offset after the commands executed so far.</summary>
@@ -130,7 +135,10 @@ internal sealed class ShardQuorum : IReplyQuorum
         ? _roll.Explain(MemberState, leadership.Members, lease.HasPast, _text.AcceptLoss, Now)
         : null);
 
-    /// <summary>Whether the master's lease is valid now. A lease that expired during a process pause but was renewed in the same epoch counts: no other node was master in between, so replies to commands already executed may be sent.</summary>
+    /// <summary>
+    /// Whether the master's lease is valid now. A lease that expired during a process pause but was renewed in the same epoch counts: no other node was master
+    /// in between, so replies to commands already executed may be sent.
+    /// </summary>
     private bool HoldsLease(QuorumLeadership leadership) => _fence is { } fence && fence.Holds() && fence.Quorum?.Epoch == leadership.Epoch;
 
     /// <summary>Declares new quorum members, which the master adopts one at a time. Returns why the list is refused, or null.</summary>
@@ -152,7 +160,9 @@ internal sealed class ShardQuorum : IReplyQuorum
         return null;
     }
 
-    /// <summary>Called when the node starts. If the node runs without a quorum, it deletes quorum.json, because the file would no longer be kept up to date.</summary>
+    /// <summary>
+    /// Called when the node starts. If the node runs without a quorum, it deletes quorum.json, because the file would no longer be kept up to date.
+    /// </summary>
     public void Start()
     {
         if (_journal is { } journal)
@@ -220,7 +230,9 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>Decides whether this master may write, given its lease and the state of the quorum.</summary>
     /// <param name="byLease">The master's permission to write, judged by its lease alone and ignoring the quorum.</param>
     /// <param name="isReady">Whether the node has its data, and is known to be the master.</param>
-    /// <param name="dropReplicas">A callback that disconnects the replicas, because those that connected before the master got its current lease must reconnect.</param>
+    /// <param name="dropReplicas">
+    /// A callback that disconnects the replicas, because those that connected before the master got its current lease must reconnect.
+    /// </param>
     public MasterWritePermission GetWriteRight(MasterWritePermission byLease, bool isReady, Action dropReplicas)
     {
         var right = CheckLease(byLease, isReady, dropReplicas);
@@ -271,11 +283,15 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>Whether too few quorum members are present to commit new writes.</summary>
     public bool LacksMajority => _incompleteSince is { } since && Now - since >= AbsenceMaxMs;
 
-    /// <summary>Records the epoch of this master's lease in a replica's handshake, or 0 without a valid lease. Called before the replica's REPLCONF is answered.</summary>
+    /// <summary>
+    /// Records the epoch of this master's lease in a replica's handshake, or 0 without a valid lease. Called before the replica's REPLCONF is answered.
+    /// </summary>
     public void StampHandshake(ReplicaHandshake handshake) =>
         handshake.HeardInEpoch = _leadership is { } leadership && _fence is { } fence && fence.Holds() ? leadership.Epoch : 0;
 
-    /// <summary>Decides whether the quorum's rules allow a replica to start replicating from this node. Returns the error text if it is refused, or null.</summary>
+    /// <summary>
+    /// Decides whether the quorum's rules allow a replica to start replicating from this node. Returns the error text if it is refused, or null.
+    /// </summary>
     public string? Refuses(ReplicaHandshake handshake, SyncDecision decision)
     {
         if (!IsOn)
@@ -375,7 +391,8 @@ internal sealed class ShardQuorum : IReplyQuorum
             return;
         }
 
-        // Do not make this master's first epoch announcement after its lease has expired. A successor may already be bootstrapping the shard, and the announcement would rank this node above it, however little data this node has.
+        // Do not make this master's first epoch announcement after its lease has expired. A successor may already be bootstrapping the shard, and the
+        // announcement would rank this node above it, however little data this node has.
         var mayMark = leadership.IsMarked || _fence?.RemainingMs() is null or > 0;
         while (mayMark && !IsBlocked && leadership.NextMark() is { } mark)
         {

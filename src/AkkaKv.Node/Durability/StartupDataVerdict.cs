@@ -39,9 +39,14 @@ internal enum StartupDataState
     Replaced,
 }
 
-/// <summary>A starting node's state as a quorum member, decided from its quorum.json and its data files. The replication position always comes from the data files, never from quorum.json.</summary>
+/// <summary>
+/// A starting node's state as a quorum member, decided from its quorum.json and its data files. The replication position always comes from the data files,
+/// never from quorum.json.
+/// </summary>
 /// <param name="Kind">The result of comparing quorum.json with the data files.</param>
-/// <param name="MemberState">The node's state as a quorum member that quorum.json records for the loaded data's replication id and offset; null if it records none.</param>
+/// <param name="MemberState">
+/// The node's state as a quorum member that quorum.json records for the loaded data's replication id and offset; null if it records none.
+/// </param>
 internal sealed record StartupDataVerdict(StartupDataState Kind, MemberStateAtEpoch? MemberState = null)
 {
     /// <summary>
@@ -98,7 +103,8 @@ internal sealed record StartupDataVerdict(StartupDataState Kind, MemberStateAtEp
             return StartupDataState.OtherFiles;
         }
 
-        // After a power loss, the node's append-only file may have lost its tail, unless it was fsynced at shutdown. A shorter file then does not mean that it was replaced.
+        // After a power loss, the node's append-only file may have lost its tail, unless it was fsynced at shutdown. A shorter file then does not mean that it
+        // was replaced.
         var hasLostCache = memory.KeptBy == DurabilityLevel.System && (boot.Length == 0 || memory.Boot != boot);
         if (files.Offset < (memory.KeptUntil ?? memory.EndedAt) && !(hasLostCache && memory.EndedAt is null))
         {

@@ -18,7 +18,8 @@ internal sealed class WriteFence(IClock clock)
     private long _refusesFrom = long.MaxValue;
     private long _slotMapNeeded;
 
-    // The expiry time of the last lease granted before the sentinels accepted a newer slot map. That lease stays valid, because the new owner of a slot waits for it to expire.
+    // The expiry time of the last lease granted before the sentinels accepted a newer slot map. That lease stays valid, because the new owner of a slot waits
+    // for it to expire.
     private long _formerHeldUntil = long.MinValue;
     private long _formerSlotMapNeeded;
     private long _slotMapKnown;
@@ -48,7 +49,9 @@ internal sealed class WriteFence(IClock clock)
         }
     }
 
-    /// <summary>The part of this master's lease that concerns the shard's quorum, such as the epoch; null if no lease with that part has been granted in this term.</summary>
+    /// <summary>
+    /// The part of this master's lease that concerns the shard's quorum, such as the epoch; null if no lease with that part has been granted in this term.
+    /// </summary>
     public QuorumLease? Quorum => Volatile.Read(ref _quorum);
 
     /// <summary>The version of the slot map that this node currently uses to serve requests; 0 if the cluster has no shards.</summary>
@@ -65,7 +68,10 @@ internal sealed class WriteFence(IClock clock)
         set => Volatile.Write(ref _clusterId, value);
     }
 
-    /// <summary>The master's lease and term, saved when the actor that renews the lease stops. After the node has rejoined the cluster, that actor's replacement uses them to continue with the same epoch.</summary>
+    /// <summary>
+    /// The master's lease and term, saved when the actor that renews the lease stops. After the node has rejoined the cluster, that actor's replacement uses
+    /// them to continue with the same epoch.
+    /// </summary>
     public (int Term, WriteLease? Lease) KeptLease { get; set; }
 
     /// <summary>How many sentinels currently grant the lease, for INFO.</summary>
@@ -117,7 +123,8 @@ internal sealed class WriteFence(IClock clock)
                 Volatile.Write(ref _formerHeldUntil, _heldUntil);
             }
 
-            // Store the quorum part of the lease, which has the epoch, before the expiry time, so that a thread that sees the new expiry time also sees that epoch.
+            // Store the quorum part of the lease, which has the epoch, before the expiry time, so that a thread that sees the new expiry time also sees that
+            // epoch.
             if (quorum != _quorum)
             {
                 Volatile.Write(ref _quorum, quorum);

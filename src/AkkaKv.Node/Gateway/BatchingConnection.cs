@@ -11,7 +11,10 @@ namespace AkkaKv.Node.Gateway;
 /// The input side of a data node's client. Requests are parsed on the socket's thread and posted to the keyspace as one batch; the connection itself is that
 /// message, unless it joins a <see cref="RequestBatchGroup"/>. The next bytes are read when the batch is done.
 /// </summary>
-/// <remarks><see cref="_baton"/> decides which thread resumes reading from the socket. If the keyspace executed the request batch inline, during Post, the socket's thread resumes; otherwise the thread that finishes the batch does.</remarks>
+/// <remarks>
+/// <see cref="_baton"/> decides which thread resumes reading from the socket. If the keyspace executed the request batch inline, during Post, the socket's
+/// thread resumes; otherwise the thread that finishes the batch does.
+/// </remarks>
 internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounters traffic, IMailbox keyspace, RequestBatchGroup round)
     : TcpConnection(socket, traffic)
 {
@@ -48,10 +51,15 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     /// <summary>The protocol error in the bytes after the request batch; null if there is none.</summary>
     protected string? ProtocolError { get; private set; }
 
-    /// <summary>The buffer for a large argument of the client's current or next request batch. The keyspace may keep this memory as the stored value instead of copying it.</summary>
+    /// <summary>
+    /// The buffer for a large argument of the client's current or next request batch. The keyspace may keep this memory as the stored value instead of copying
+    /// it.
+    /// </summary>
     protected LargeValueReceiveBuffer? Large => _large;
 
-    /// <summary>Parses the client's unread input and posts the complete requests to the keyspace. Returns whether the caller should go on reading from the socket.</summary>
+    /// <summary>
+    /// Parses the client's unread input and posts the complete requests to the keyspace. Returns whether the caller should go on reading from the socket.
+    /// </summary>
     protected bool ReadBatch(CommandEngine engine, ClientSession session)
     {
         _parser.Unauthenticated = engine.MustAuthenticate(session);
@@ -63,7 +71,8 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         var status = _parser.Parse(Buffer, InputStart, InputEnd, Batch, out var consumed);
         InputStart = consumed;
 
-        // A request that exceeds the size limit for unauthenticated clients is parsed again after the preceding batch has run, because that batch may log the client in. Even an empty first batch can do so, by the client's TLS certificate.
+        // A request that exceeds the size limit for unauthenticated clients is parsed again after the preceding batch has run, because that batch may log the
+        // client in. Even an empty first batch can do so, by the client's TLS certificate.
         HasInputLeft = status == ParseStatus.Error && _parser.IsErrorOfUnauthenticated && (Batch.Count > 0 || (_isFirstBatch && CertifiedNames.Count > 0));
         ProtocolError = status == ParseStatus.Error && !HasInputLeft ? _parser.ErrorMessage : null;
         if (Batch.Count == 0 && ProtocolError is null && !HasInputLeft)
@@ -80,7 +89,8 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         var mayWait = session.Kind == SessionKind.Normal && _large is null && InputEnd <= GatheredBytesMax;
         if (round.Takes(mayWait))
         {
-            // Let the thread that finishes the request batch resume reading, because this thread may run another client's long script before it returns to this connection.
+            // Let the thread that finishes the request batch resume reading, because this thread may run another client's long script before it returns to this
+            // connection.
             Volatile.Write(ref _baton, LeftToActor);
             Volatile.Write(ref _hasBatch, 1);
             JoinRound(mayWait);
@@ -141,7 +151,10 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         CertificateLogin.Apply(engine, session, CertifiedNames, Batch, nowMs);
     }
 
-    /// <summary>Called when all requests of the client's batch have been answered. Resumes reading from the socket, unless the socket's thread is still posting the batch and will resume reading itself.</summary>
+    /// <summary>
+    /// Called when all requests of the client's batch have been answered. Resumes reading from the socket, unless the socket's thread is still posting the
+    /// batch and will resume reading itself.
+    /// </summary>
     public void FinishBatch()
     {
         if (Interlocked.CompareExchange(ref _baton, DoneDuringPost, Posted) != Posted)

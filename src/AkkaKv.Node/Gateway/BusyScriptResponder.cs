@@ -18,7 +18,10 @@ public sealed class BusyScriptResponder(IClock clock)
     private readonly HashSet<ClientConnection> _opening = [];
     private long _servedAt;
 
-    /// <summary>Registers a new client connection. Its session begins when the keyspace actor processes the message that announces the connection, or earlier if clients are answered during a long script.</summary>
+    /// <summary>
+    /// Registers a new client connection. Its session begins when the keyspace actor processes the message that announces the connection, or earlier if clients
+    /// are answered during a long script.
+    /// </summary>
     internal void Announce(ClientConnection connection)
     {
         lock (_gate)
@@ -27,7 +30,10 @@ public sealed class BusyScriptResponder(IClock clock)
         }
     }
 
-    /// <summary>Removes a new client connection from the set of those waiting for a session, so that the caller can start its session. Returns false if the session has already been started.</summary>
+    /// <summary>
+    /// Removes a new client connection from the set of those waiting for a session, so that the caller can start its session. Returns false if the session has
+    /// already been started.
+    /// </summary>
     internal bool TakeAnnounced(ClientConnection connection)
     {
         lock (_gate)
@@ -67,7 +73,11 @@ public sealed class BusyScriptResponder(IClock clock)
         }
     }
 
-    /// <summary>Whether the client has a buffered reply that must not be sent before its write is durable, such as the reply to a blocking pop. Such a reply comes from the same keyspace actor message as the running script, and that message's writes reach the disk and the replicas only after the message has been fully processed.</summary>
+    /// <summary>
+    /// Whether the client has a buffered reply that must not be sent before its write is durable, such as the reply to a blocking pop. Such a reply comes from
+    /// the same keyspace actor message as the running script, and that message's writes reach the disk and the replicas only after the message has been fully
+    /// processed.
+    /// </summary>
     private static bool HasUnsafeOutput(ClientSession session, KeyspaceWorkContext turn) =>
         session.Output.Length > 0
             && (turn.Commits.Quorum is { HoldsReplies: true } || (turn.Commits.Stream is { } stream && stream.HoldsReplies(isAfterWrite: true)));

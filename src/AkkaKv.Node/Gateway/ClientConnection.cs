@@ -77,7 +77,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     {
         _context.Desk.Announce(this);
 
-        // Post to the keyspace from a worker thread. Otherwise the keyspace could run inline on the thread that accepts connections, and a long script would block new connections.
+        // Post to the keyspace from a worker thread. Otherwise the keyspace could run inline on the thread that accepts connections, and a long script would
+        // block new connections.
         _context.Workers.Run(() => _context.Keyspace.Post(new ConnectionOpened(this)));
     }
 
@@ -123,12 +124,16 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             }
         }
 
-        // Send replies immediately while a long script runs, without waiting for durability. They expose no data, and only the thread that is busy with the script could release them later.
+        // Send replies immediately while a long script runs, without waiting for durability. They expose no data, and only the thread that is busy with the
+        // script could release them later.
         SendNow();
         EndBatch(isAfterWrite: false, isAboutData: false);
     }
 
-    /// <summary>Sends the replies to a request batch, then resumes receiving from the client unless the socket's thread is going to do that. If the replies must wait for durability, both are postponed.</summary>
+    /// <summary>
+    /// Sends the replies to a request batch, then resumes receiving from the client unless the socket's thread is going to do that. If the replies must wait
+    /// for durability, both are postponed.
+    /// </summary>
     private void EndBatch(bool isAfterWrite, bool isAboutData)
     {
         DropLarge();
@@ -150,7 +155,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
         if (_held is { IsWaiting: true } held)
         {
-            // Release the receive buffer while the replies wait: thousands of clients may be waiting for one fsync or confirmation, and the pool holds only a few buffers.
+            // Release the receive buffer while the replies wait: thousands of clients may be waiting for one fsync or confirmation, and the pool holds only a
+            // few buffers.
             ReleaseInput();
             held.Then = HeldReplies.StepAfterSend.Receive;
             return;
@@ -171,7 +177,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         return true;
     }
 
-    /// <summary>Sends the replies that were deferred until a whole group of clients' request batches had run. The master's lease is checked again, because it may have expired during another client's command; see <see cref="KeyspaceWorkContext.MayAnswer"/>.</summary>
+    /// <summary>
+    /// Sends the replies that were deferred until a whole group of clients' request batches had run. The master's lease is checked again, because it may have
+    /// expired during another client's command; see <see cref="KeyspaceWorkContext.MayAnswer"/>.
+    /// </summary>
     public void SendDeferred(bool needsLease)
     {
         if (needsLease && !_turn!.MayAnswerLate() && !TryFailWithoutLease(Enqueued))
@@ -198,7 +207,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>Replaces the replies that are waiting for durability with errors. Closes the connection instead if pub/sub or other pushed messages in its output cannot be told apart from replies. Called inside the keyspace actor.</summary>
+    /// <summary>
+    /// Replaces the replies that are waiting for durability with errors. Closes the connection instead if pub/sub or other pushed messages in its output cannot
+    /// be told apart from replies. Called inside the keyspace actor.
+    /// </summary>
     public void FailHeld(string error)
     {
         if (IsClosed || _held is not { IsWaiting: true } held)
@@ -212,7 +224,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>Fails the replies that are waiting for the quorum, because it is unknown whether a majority of the data nodes has their writes. Called inside the keyspace actor.</summary>
+    /// <summary>
+    /// Fails the replies that are waiting for the quorum, because it is unknown whether a majority of the data nodes has their writes. Called inside the
+    /// keyspace actor.
+    /// </summary>
     /// <param name="endsAnyway">Whether the client's connection is about to end.</param>
     public void FailHeldUnknown(bool endsAnyway)
     {
@@ -233,7 +248,11 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         Session.Output.Clear();
     }
 
-    /// <summary>Marks the client's pending replies as having an unknown outcome, because this master was replaced before a majority had all its writes. The <see cref="CommitGate"/> must then fail them; otherwise this node, now a replica, would send them without waiting for a majority. This covers replies queued behind waiting ones, replies of the running batch, and replies due after the keyspace's current message. Called inside the keyspace actor.</summary>
+    /// <summary>
+    /// Marks the client's pending replies as having an unknown outcome, because this master was replaced before a majority had all its writes. The
+    /// <see cref="CommitGate"/> must then fail them; otherwise this node, now a replica, would send them without waiting for a majority. This covers replies
+    /// queued behind waiting ones, replies of the running batch, and replies due after the keyspace's current message. Called inside the keyspace actor.
+    /// </summary>
     public void MarkOutputInDoubt() =>
         _isInDoubt |= Session is { Kind: SessionKind.Normal, Output.Length: > 0 } && (_held is { IsWaiting: true } || Session.HasRunDataCommand || _sendsAtEnd);
 
@@ -326,7 +345,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
         if (session.Kind == SessionKind.Replica)
         {
-            // Output on a replica's session can only be a pub/sub message from a subscription made before the client became a replica. Drop it and close the connection, so that it cannot enter the replication stream.
+            // Output on a replica's session can only be a pub/sub message from a subscription made before the client became a replica. Drop it and close the
+            // connection, so that it cannot enter the replication stream.
             session.Output.Clear();
             Close();
             return false;
@@ -376,7 +396,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             return;
         }
 
-        // Check the client's output buffer limit before sending, so that the result does not depend on how many bytes the operating system's socket buffer accepts.
+        // Check the client's output buffer limit before sending, so that the result does not depend on how many bytes the operating system's socket buffer
+        // accepts.
         var unsent = UnsentBytes + output.Length;
         if (OutputLimitGuard.IsBeyondHardLimit(limit, unsent))
         {
@@ -543,7 +564,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             }
         }
 
-        // Send pending pub/sub messages before the reply. Once a router's client has the reply it may publish on another shard, and that new message must not overtake them.
+        // Send pending pub/sub messages before the reply. Once a router's client has the reply it may publish on another shard, and that new message must not
+        // overtake them.
         if (session.Router is not null && !_sendsAtEnd)
         {
             turn.SendOutputs();
@@ -559,7 +581,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
     }
 
-    /// <summary>Sends the replies produced so far by a request batch that is not finished yet. If the master's lease has expired, it closes the connection instead and returns false.</summary>
+    /// <summary>
+    /// Sends the replies produced so far by a request batch that is not finished yet. If the master's lease has expired, it closes the connection instead and
+    /// returns false.
+    /// </summary>
     private bool TryAnswerSoFar(KeyspaceWorkContext turn, long before)
     {
         if (!MayAnswer(turn))

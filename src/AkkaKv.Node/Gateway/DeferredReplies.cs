@@ -17,7 +17,10 @@ internal sealed class DeferredReplies
     /// <summary>Whether replies may be deferred until the current group of request batches has been executed.</summary>
     public bool IsEnabled { get; set; }
 
-    /// <summary>Defers a connection's replies. The connection stops reading from its socket until the replies are sent, because reaching the end of its input would close it.</summary>
+    /// <summary>
+    /// Defers a connection's replies. The connection stops reading from its socket until the replies are sent, because reaching the end of its input would
+    /// close it.
+    /// </summary>
     public void Add(ClientConnection connection, bool needsLease) => _unsent.Enqueue((connection, needsLease));
 
     /// <summary>Sends all deferred replies. It is safe to call this while a command is executing.</summary>

@@ -14,7 +14,9 @@ internal sealed class LaggingClients
     /// <summary>Tracks a client that exceeds, or may exceed, its soft output buffer limit.</summary>
     public void Add(ClientConnection client) => _clients.Add(client);
 
-    /// <summary>Adds every client to the periodic check of output buffer limits. Called when the limits have changed, because any client may now exceed its limit.</summary>
+    /// <summary>
+    /// Adds every client to the periodic check of output buffer limits. Called when the limits have changed, because any client may now exceed its limit.
+    /// </summary>
     public void AddAll(KeyspaceWorkContext turn)
     {
         foreach (var session in turn.Engine.Sessions.All)

@@ -65,7 +65,8 @@ internal sealed class RequestBatchGroup
             _unpostedRequests += Math.Max(requests, RequestsMax / BatchesMax);
         }
 
-        // Each socket thread hands the grouped request batches to the keyspace by the end of its own event loop iteration, so that no thread has to wait for another.
+        // Each socket thread hands the grouped request batches to the keyspace by the end of its own event loop iteration, so that no thread has to wait for
+        // another.
         if (!mayWait || _unpostedRequests >= RequestsMax || !_network.HasEventsLeft || !_network.TryAtEndOfRound(_post))
         {
             Post();
@@ -111,7 +112,10 @@ internal sealed class RequestBatchGroup
         }
     }
 
-    /// <summary>Whether request batches are waiting and the keyspace was already notified of all of them. Otherwise any waiting batches are left to the notification that a socket thread has yet to send.</summary>
+    /// <summary>
+    /// Whether request batches are waiting and the keyspace was already notified of all of them. Otherwise any waiting batches are left to the notification
+    /// that a socket thread has yet to send.
+    /// </summary>
     private bool HasPostedBatches()
     {
         lock (_gate)

@@ -34,7 +34,9 @@ internal static class ClusterStatusBuilder
             facts.Own.Data is { } data ? Describe(new InfoLines(data.Info)) : null);
     }
 
-    /// <summary>Runs the health checks of a shard and its nodes. A shard without slots serves no clients, so its outage makes the cluster only degraded, not down.</summary>
+    /// <summary>
+    /// Runs the health checks of a shard and its nodes. A shard without slots serves no clients, so its outage makes the cluster only degraded, not down.
+    /// </summary>
     private static IEnumerable<HealthFinding> Check(ObservedShard shard, ObservedCluster cluster) =>
         from finding in shard.Nodes.SelectMany(node => new NodeCheck(node, shard, cluster).Run()).Concat(new ShardCheck(shard, cluster).Run())
         select shard.IsInUse || finding.Severity != Severity.Down ? finding : new HealthFinding(

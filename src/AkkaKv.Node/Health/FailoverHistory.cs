@@ -45,7 +45,9 @@ internal static class FailoverHistory
         return [.. kept];
     }
 
-    /// <summary>The age of a sentinel's event in milliseconds. It is measured against that sentinel's clock if the sentinel reported its current time.</summary>
+    /// <summary>
+    /// The age of a sentinel's event in milliseconds. It is measured against that sentinel's clock if the sentinel reported its current time.
+    /// </summary>
     private static long Ago(HealthCheckInput facts, SentinelOutlook view, long atUnixMs) =>
         Math.Max(0, (view.NowUnixMs > 0 ? view.NowUnixMs : facts.NowUnixMs) - atUnixMs);
 }

@@ -170,7 +170,10 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
         };
     }
 
-    /// <summary>Reports a replica that holds more than its memory limit, which it ignores until it is promoted. Nothing is reported unless the master's limit is higher, because otherwise the master's own check reports the problem.</summary>
+    /// <summary>
+    /// Reports a replica that holds more than its memory limit, which it ignores until it is promoted. Nothing is reported unless the master's limit is higher,
+    /// because otherwise the master's own check reports the problem.
+    /// </summary>
     private HealthFinding? FindSmallReplica(double limit) =>
         (shard.HasQuorum ? shard.IsMember(node) : node.Seen.IsPromotable) && shard.Master.Info.Integer("maxmemory") is { } ofMaster
             && (ofMaster == 0 || ofMaster > limit)

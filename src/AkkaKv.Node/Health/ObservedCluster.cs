@@ -24,7 +24,9 @@ internal sealed class ObservedCluster
         Sentinels = FindSentinels();
     }
 
-    /// <summary>The cluster state as reported by each sentinel. Reports from sentinels that run an older release are used only if there are no others.</summary>
+    /// <summary>
+    /// The cluster state as reported by each sentinel. Reports from sentinels that run an older release are used only if there are no others.
+    /// </summary>
     public IReadOnlyList<SentinelOutlook> Views { get; }
 
     /// <summary>The sentinel view with the newest slot map; null if no sentinel has answered.</summary>
@@ -42,7 +44,10 @@ internal sealed class ObservedCluster
         ? [.. Sentinels.Where(sentinel => sentinel.IsDeclared)]
         : [.. Sentinels.Where(sentinel => shard.Seen.Sentinels.Any(peer => KeyOf(peer) == sentinel.Process.Id))];
 
-    /// <summary>How many running sentinels could still fail without making a failover impossible. Sentinels for which <paramref name="isLost"/> returns true count as failed already.</summary>
+    /// <summary>
+    /// How many running sentinels could still fail without making a failover impossible. Sentinels for which <paramref name="isLost"/> returns true count as
+    /// failed already.
+    /// </summary>
     public int CountSpareVotes(ObservedShard shard, Func<ObservedSentinel, bool>? isLost = null)
     {
         var voters = VotersOf(shard);

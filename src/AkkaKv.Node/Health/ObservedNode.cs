@@ -67,7 +67,10 @@ internal sealed class ObservedNode
 
     public bool IsLoading => Info["loading"] == "1";
 
-    /// <summary>The node's <c>min-replicas-to-write</c>: how many replicas it needs to accept writes as a master. The INFO of Redis and of older AkkaKv releases shows only whether it is above 0, which is then taken as 1.</summary>
+    /// <summary>
+    /// The node's <c>min-replicas-to-write</c>: how many replicas it needs to accept writes as a master. The INFO of Redis and of older AkkaKv releases shows
+    /// only whether it is above 0, which is then taken as 1.
+    /// </summary>
     public long MinReplicas => Info.Integer("min_replicas_to_write") ?? (Info["min_slaves_good_slaves"].Length > 0 ? 1 : 0);
 
     public ProcessState State =>

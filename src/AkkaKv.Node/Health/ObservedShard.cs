@@ -15,7 +15,8 @@ internal sealed class ObservedShard
         Master = nodes.Find(node => node.IsMaster) ?? new ObservedNode(new InstanceOutlook(seen.Address, IsMaster: true, "down", 0));
         _attached = [.. ObservedNode.ReplicasIn(Master.Info)];
 
-        // Prefer the quorum reported by the master, or by a node whose quorum includes the master. A replica that has moved to another shard is briefly still listed under its old shard, but reports its new shard's quorum.
+        // Prefer the quorum reported by the master, or by a node whose quorum includes the master. A replica that has moved to another shard is briefly still
+        // listed under its old shard, but reports its new shard's quorum.
         Members = nodes.Where(node => node.Quorum is not null)
             .MaxBy(node => (node.IsMaster || node.Quorum!.Members.Contains(Master.MemberName), node.Quorum!.Epoch, node.IsMaster))?.Quorum!.Members ?? [];
 
@@ -110,7 +111,10 @@ internal sealed class ObservedShard
             keys, memory, maxMemory, requests, latency, clients);
     }
 
-    /// <summary>The replica's lag in bytes. The master's INFO gives its own offset and the replica's confirmed offset at the same instant. Without a quorum, replicas confirm only once a second, so the offset from the replica's own INFO is used if it is larger.</summary>
+    /// <summary>
+    /// The replica's lag in bytes. The master's INFO gives its own offset and the replica's confirmed offset at the same instant. Without a quorum, replicas
+    /// confirm only once a second, so the offset from the replica's own INFO is used if it is larger.
+    /// </summary>
     private long? LagOf(ObservedNode node) =>
         node.State == ProcessState.Down ? null
         : node.IsMaster ? 0

@@ -75,7 +75,10 @@ internal sealed class ZoneCheck
             ? "Run equally many data nodes in three zones; the sentinels then repair the placement. akkakv cluster plan SENTINEL shows their next step."
         : "Spread each shard's nodes over three zones.";
 
-    /// <summary>Whether losing the zone would leave too few sentinels for the shard. If the master is in that zone, enough must remain for a failover. Otherwise a majority must remain, but only if the master needs a lease.</summary>
+    /// <summary>
+    /// Whether losing the zone would leave too few sentinels for the shard. If the master is in that zone, enough must remain for a failover. Otherwise a
+    /// majority must remain, but only if the master needs a lease.
+    /// </summary>
     private bool LacksSentinels(ObservedShard shard, string zone)
     {
         var voters = _cluster.VotersOf(shard);
@@ -84,7 +87,10 @@ internal sealed class ZoneCheck
             : shard.Master.Info["write_lease"].Length > 0 && voters.Count(voter => voter.IsUp && Of(voter) != zone) <= voters.Count / 2;
     }
 
-    /// <summary>Returns a process's zone; if none is configured, its host counts as its zone. The exception is a process that has never answered while others do have zones: it probably has one too, so its zone is left unknown.</summary>
+    /// <summary>
+    /// Returns a process's zone; if none is configured, its host counts as its zone. The exception is a process that has never answered while others do have
+    /// zones: it probably has one too, so its zone is left unknown.
+    /// </summary>
     private string Of(string zone, string address, bool isHeard) =>
         zone.Length == 0 && (isHeard || !_hasNames) && HostPort.TryParse(address, out var parsed) ? parsed.Host : zone;
 }

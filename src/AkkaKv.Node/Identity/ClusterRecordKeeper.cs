@@ -56,7 +56,9 @@ internal sealed class ClusterRecordKeeper
     /// <summary>The current cluster record, which may not be on disk yet.</summary>
     public ClusterRecord Record { get; private set; }
 
-    /// <summary>The message that tells this process's keyspace and sentinel the cluster id, the slot map version on disk, and which nodes belong to other clusters.</summary>
+    /// <summary>
+    /// The message that tells this process's keyspace and sentinel the cluster id, the slot map version on disk, and which nodes belong to other clusters.
+    /// </summary>
     public ClusterRecordUpdate Update => new(Record.ClusterId, _durable.Map?.Version ?? 0, Foreign);
 
     /// <summary>The other processes that have announced another cluster's id.</summary>
@@ -103,7 +105,10 @@ internal sealed class ClusterRecordKeeper
     public void Forget(HostPort address) => Foreign = Foreign.With(address, isForeign: false);
 
     /// <summary>Learns or creates the cluster id if it is not known yet, and retries a failed write of cluster.json. Called every second.</summary>
-    /// <param name="knowsSlots">Whether the sentinels have agreed on a slot map. A sharded cluster gets a new cluster id only after that, because the agreement shows that data nodes of all shards have reported.</param>
+    /// <param name="knowsSlots">
+    /// Whether the sentinels have agreed on a slot map. A sharded cluster gets a new cluster id only after that, because the agreement shows that data nodes of
+    /// all shards have reported.
+    /// </param>
     /// <param name="now">The current monotonic time in milliseconds.</param>
     public void Tick(bool knowsSlots, long now)
     {

@@ -21,7 +21,10 @@ internal sealed record OtherClusterNodes(ImmutableHashSet<HostPort> Addresses)
         Has(address) == isForeign ? this : new(isForeign ? Addresses.Add(address) : Addresses.Remove(address));
 }
 
-/// <summary>Carries the node's current cluster id, its persisted slot map version and the known processes of other clusters. The node's actor sends it to the keyspace and the sentinel in the same process.</summary>
+/// <summary>
+/// Carries the node's current cluster id, its persisted slot map version and the known processes of other clusters. The node's actor sends it to the keyspace
+/// and the sentinel in the same process.
+/// </summary>
 /// <param name="ClusterId">The cluster id that this node reports as its own; see <see cref="Slots.ClusterIds"/>.</param>
 /// <param name="DurableMapVersion">The version of the slot map on this node's disk.</param>
 /// <param name="Foreign">The processes whose messages must be dropped.</param>

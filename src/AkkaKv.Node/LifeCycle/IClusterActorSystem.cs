@@ -5,7 +5,9 @@ namespace AkkaKv.Node.LifeCycle;
 /// </summary>
 internal interface IClusterActorSystem
 {
-    /// <summary>Creates a new actor system, starts its actors and begins joining the cluster. An error is either passed to <paramref name="failed"/> or thrown.</summary>
+    /// <summary>
+    /// Creates a new actor system, starts its actors and begins joining the cluster. An error is either passed to <paramref name="failed"/> or thrown.
+    /// </summary>
     void Recreate(Action<Exception> failed);
 
     /// <summary>Calls back when the current actor system has ended.</summary>

@@ -16,14 +16,20 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     /// </summary>
     private static readonly TimeSpan HandoverGrace = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How long a stopping router waits for outstanding replies once the data node in the same process has saved its data. The data node answers nothing after saving, so those replies may never come.</summary>
+    /// <summary>
+    /// How long a stopping router waits for outstanding replies once the data node in the same process has saved its data. The data node answers nothing after
+    /// saving, so those replies may never come.
+    /// </summary>
     private static readonly TimeSpan DrainAfterSaveMax = TimeSpan.FromSeconds(1);
 
     private volatile NodeState _state;
     private NodeStopResult _outcome = new();
     private IDisposable? _timer;
 
-    /// <summary>A counter that is incremented whenever the node enters a life cycle state or starts a wait, so that stale callbacks and timeouts can be recognised and ignored.</summary>
+    /// <summary>
+    /// A counter that is incremented whenever the node enters a life cycle state or starts a wait, so that stale callbacks and timeouts can be recognised and
+    /// ignored.
+    /// </summary>
     private int _step;
 
     /// <summary>The node's current life cycle state. Safe from any thread.</summary>
@@ -156,7 +162,10 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
         });
     }
 
-    /// <summary>Hands the master role to a replica before shutdown, so that writers wait only milliseconds and lose nothing. If the handover times out, the shutdown continues and the sentinels fail over once this node is gone.</summary>
+    /// <summary>
+    /// Hands the master role to a replica before shutdown, so that writers wait only milliseconds and lose nothing. If the handover times out, the shutdown
+    /// continues and the sentinels fail over once this node is gone.
+    /// </summary>
     private void HandOver(Action next)
     {
         if (!parts.HasLease || _outcome.AssignmentChange is not null)

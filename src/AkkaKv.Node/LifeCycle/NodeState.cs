@@ -43,7 +43,9 @@ public enum NodeState
     /// <summary>The shutdown can no longer be called off. A node that is still master hands its role to a replica, if it has a suitable one.</summary>
     FinalHandover,
 
-    /// <summary>The last save of the data during shutdown. The rest of the node is still running, so that replicas receive the end of the replication stream.</summary>
+    /// <summary>
+    /// The last save of the data during shutdown. The rest of the node is still running, so that replicas receive the end of the replication stream.
+    /// </summary>
     FinalSave,
 
     /// <summary>The node's actor systems are terminating.</summary>

@@ -45,6 +45,9 @@ internal static class OpenFileLimit
         ? $"The operating system is not able to handle the specified number of clients, try with {possible}"
         : null;
 
-    /// <summary>Tries to raise the open file limit to fit the wanted number of client descriptors. Returns how many descriptors are available to clients after the reserved ones are subtracted.</summary>
+    /// <summary>
+    /// Tries to raise the open file limit to fit the wanted number of client descriptors. Returns how many descriptors are available to clients after the
+    /// reserved ones are subtracted.
+    /// </summary>
     private static int DescriptorsFor(IProcess process, int wanted) => (int)(process.RaiseOpenFileLimit((long)wanted + Reserved) - Reserved);
 }

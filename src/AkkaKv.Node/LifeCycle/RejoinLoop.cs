@@ -12,7 +12,9 @@ internal sealed class RejoinLoop(IClusterActorSystem parts, SerialQueue queue, I
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>The number of the current attempt to join the cluster. It changes when an attempt ends, so that late callbacks of that attempt are ignored.</summary>
+    /// <summary>
+    /// The number of the current attempt to join the cluster. It changes when an attempt ends, so that late callbacks of that attempt are ignored.
+    /// </summary>
     private int _attempt;
     private bool _isStopped;
 

@@ -60,7 +60,9 @@ internal sealed class ExportState(long startedAt)
         _ => false,
     });
 
-    /// <summary>Abandons the slot move. If the move is known to be recorded in the slot map, it must first be cancelled there; otherwise it ends at once.</summary>
+    /// <summary>
+    /// Abandons the slot move. If the move is known to be recorded in the slot map, it must first be cancelled there; otherwise it ends at once.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The slot move was already abandoned.</exception>
     public void GiveUp(MoveOutcome outcome, long now)
     {
@@ -68,7 +70,10 @@ internal sealed class ExportState(long startedAt)
         Outcome = outcome;
     }
 
-    /// <summary>Ends the slot move. Success is a valid outcome only once the sentinels have been asked to complete the move, including when a later cancellation came too late.</summary>
+    /// <summary>
+    /// Ends the slot move. Success is a valid outcome only once the sentinels have been asked to complete the move, including when a later cancellation came
+    /// too late.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The slot move is already over, or cannot have succeeded.</exception>
     public void End(MoveOutcome outcome, long now)
     {

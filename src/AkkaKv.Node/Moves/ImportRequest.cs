@@ -6,7 +6,11 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>Runs one CLUSTER MIGRATION IMPORT on the target shard: asks the source shard to start a slot move, then polls the move's status. This object only observes the move, so no data is lost if the object is. The source's result is final only once the move is gone from this node's slot map, because the sentinels may complete a move whose source has failed.</summary>
+/// <summary>
+/// Runs one CLUSTER MIGRATION IMPORT on the target shard: asks the source shard to start a slot move, then polls the move's status. This object only observes
+/// the move, so no data is lost if the object is. The source's result is final only once the move is gone from this node's slot map, because the sentinels may
+/// complete a move whose source has failed.
+/// </summary>
 internal sealed class ImportRequest
 {
     private const long AskEveryMs = 250;

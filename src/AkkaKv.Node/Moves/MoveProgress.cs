@@ -25,7 +25,9 @@ internal sealed class MoveProgress(long startedAt)
     /// <summary>Records that the slot transfer attempt has done work that cannot be counted, such as scanning keys of other slots.</summary>
     public void Worked(long now) => ActiveAt = now;
 
-    /// <summary>Records how far a slot transfer attempt has come. A later stage counts as progress, and so does a larger amount within the same stage.</summary>
+    /// <summary>
+    /// Records how far a slot transfer attempt has come. A later stage counts as progress, and so does a larger amount within the same stage.
+    /// </summary>
     public void Reached(int stage, long amount, long now)
     {
         var point = (stage, amount);

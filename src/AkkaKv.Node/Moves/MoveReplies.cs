@@ -18,7 +18,9 @@ internal sealed class MoveReplies
     private int _refusedLogins;
     private string? _error;
 
-    /// <summary>The number of replies received from the slot move's target, including errors. Use <see cref="Take"/> to learn whether any was an error.</summary>
+    /// <summary>
+    /// The number of replies received from the slot move's target, including errors. Use <see cref="Take"/> to learn whether any was an error.
+    /// </summary>
     public long Count => Volatile.Read(ref _count);
 
     /// <summary>The reply selected by <see cref="Keep"/>, as RESP, once it has arrived.</summary>

@@ -21,7 +21,10 @@ internal sealed class RebalanceSource(SlotMoveServices host, Action<IReadOnlyLis
 
     private long Now => host.Now;
 
-    /// <summary>Handles the sentinels' request to move slots that carry a fraction of this master's load to another shard. The request must be based on the slot map that this master has now.</summary>
+    /// <summary>
+    /// Handles the sentinels' request to move slots that carry a fraction of this master's load to another shard. The request must be based on the slot map
+    /// that this master has now.
+    /// </summary>
     public void Give(RebalanceMove share, long mapVersion)
     {
         if (share.Weights is not { } weights)
@@ -37,7 +40,9 @@ internal sealed class RebalanceSource(SlotMoveServices host, Action<IReadOnlyLis
         }
     }
 
-    /// <summary>Once commands per slot have been counted for long enough, chooses the slots to give away and starts moving them. Called several times a second.</summary>
+    /// <summary>
+    /// Once commands per slot have been counted for long enough, chooses the slots to give away and starts moving them. Called several times a second.
+    /// </summary>
     /// <param name="mapVersion">The current slot map version; null if no slots may move now.</param>
     public void Cron(long? mapVersion)
     {

@@ -19,7 +19,8 @@ internal sealed class SlotChangeRequester(SlotMoveServices host, SlotMove move)
     /// <summary>Asks a sentinel to begin, complete or cancel the slot move, based on the newest slot map version that this node knows.</summary>
     public void Ask(SlotChangeKind kind)
     {
-        // Move on to the next sentinel only if the request has timed out. The sentinel that made the last slot map change needs one consensus round fewer for the next.
+        // Move on to the next sentinel only if the request has timed out. The sentinel that made the last slot map change needs one consensus round fewer for
+        // the next.
         if (kind == _kind && IsDue)
         {
             _sentinel++;

@@ -39,7 +39,10 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     private long _dumped;
     private bool _hasSentIndexes;
 
-    /// <summary>The number of commands sent to the slot move's target up to the end of the initial copy of the keys. Each command of that copy may carry hundreds of keys or elements.</summary>
+    /// <summary>
+    /// The number of commands sent to the slot move's target up to the end of the initial copy of the keys. Each command of that copy may carry hundreds of
+    /// keys or elements.
+    /// </summary>
     private long _sentWithCopy;
 
     /// <summary>The number of commands that the slot move's target had not answered as of the last <see cref="TakeReplies"/>.</summary>
@@ -61,7 +64,10 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     public bool HasWrites => _stream is { Output.IsEmpty: false };
 
     /// <summary>Whether the writes buffered for the moving slots while their keys are copied exceed the buffer limit.</summary>
-    /// <remarks>Writes already queued on the connection to the slot move's target count towards the buffer limit too. Snapshot data queued ahead of them does not, because a single value may exceed the limit.</remarks>
+    /// <remarks>
+    /// Writes already queued on the connection to the slot move's target count towards the buffer limit too. Snapshot data queued ahead of them does not,
+    /// because a single value may exceed the limit.
+    /// </remarks>
     public bool IsOverrun => _stream!.Output.Length + Math.Min(link.UnsentBytes, _streamedBytes) > StreamBytesMax(
         host.Engine.Settings.MaxMemory, host.Engine.Server.Facts.SystemMemory);
 
@@ -98,7 +104,11 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         Send(request);
     }
 
-    /// <summary>Sends the slot move's target a write that changes nothing, as a probe. Only a serving master accepts it, and in a shard with a quorum the reply proves that a majority has everything sent before. The probe is needed because the reply to IMPORTSLOTS proves neither, and empty slots produce no other command.</summary>
+    /// <summary>
+    /// Sends the slot move's target a write that changes nothing, as a probe. Only a serving master accepts it, and in a shard with a quorum the reply proves
+    /// that a majority has everything sent before. The probe is needed because the reply to IMPORTSLOTS proves neither, and empty slots produce no other
+    /// command.
+    /// </summary>
     public void SendProbe() => Send("DEL", _probeKey ??= FindProbeKey());
 
     /// <summary>Sends a request to the slot move's target.</summary>
@@ -156,7 +166,10 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         return true;
     }
 
-    /// <summary>Sends the buffered writes to the slot move's target. Sends nothing and returns false if there are none, or if the target is too far behind and <paramref name="everything"/> is not set.</summary>
+    /// <summary>
+    /// Sends the buffered writes to the slot move's target. Sends nothing and returns false if there are none, or if the target is too far behind and
+    /// <paramref name="everything"/> is not set.
+    /// </summary>
     public bool SendWrites(bool everything = false)
     {
         if (!HasWrites || (Unanswered >= UnansweredMax && !everything))
@@ -255,7 +268,9 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         link.Send(output);
     }
 
-    /// <summary>Builds the name of a key that hashes to one of the moving slots but does not exist, because the name contains the slot move's random id.</summary>
+    /// <summary>
+    /// Builds the name of a key that hashes to one of the moving slots but does not exist, because the name contains the slot move's random id.
+    /// </summary>
     private string FindProbeKey()
     {
         Span<byte> tag = stackalloc byte[16];

@@ -41,7 +41,10 @@ internal sealed class SlotTasks(SlotMoveServices host, SlotMover mover) : ISlotM
         _imports.Where(import => taskId is null || import.Report.Id == taskId).Count(import => import.Cancel())
         + Moves.Where(report => taskId is null || TaskOf(report).Id == taskId).Count(report => mover.Cancel(report.Move));
 
-    /// <summary>Updates the state of the newest slot import, which is the only one that can still be running. Called several times a second, and when the slot map changes.</summary>
+    /// <summary>
+    /// Updates the state of the newest slot import, which is the only one that can still be running. Called several times a second, and when the slot map
+    /// changes.
+    /// </summary>
     public void Poll() => _imports.LastOrDefault()?.Poll();
 
     private static SlotMigrationTask TaskOf(SlotMoveReport report) =>

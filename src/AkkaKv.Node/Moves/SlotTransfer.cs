@@ -11,12 +11,17 @@ namespace AkkaKv.Node.Moves;
 /// (<see cref="TransferAttempt"/>), and asks the sentinels to give the slots to the target. Until they decide, this shard owns the slots, so a failure before
 /// that changes nothing.
 /// </summary>
-/// <remarks>The slot move advances towards the transfer of ownership only while this node is a serving master, and has been since the move began (<see cref="SourceMasterTermGuard"/>). Cancelling the move is safe for any master.</remarks>
+/// <remarks>
+/// The slot move advances towards the transfer of ownership only while this node is a serving master, and has been since the move began
+/// (<see cref="SourceMasterTermGuard"/>). Cancelling the move is safe for any master.
+/// </remarks>
 internal sealed class SlotTransfer
 {
     private const long FindTargetAgainAfterMs = 100;
 
-    /// <summary>How many milliseconds before the moving slots change owner the routers are warned. From then on, they keep a copy of each request until it is answered.</summary>
+    /// <summary>
+    /// How many milliseconds before the moving slots change owner the routers are warned. From then on, they keep a copy of each request until it is answered.
+    /// </summary>
     private const long NoticeMs = 400;
 
     private readonly SlotMoveServices _host;
@@ -79,7 +84,8 @@ internal sealed class SlotTransfer
             return false;
         }
 
-        // Only schedule the cancellation. It resumes the client requests that were paused for the slot move, and those must not run inside the operator's cancel command.
+        // Only schedule the cancellation. It resumes the client requests that were paused for the slot move, and those must not run inside the operator's
+        // cancel command.
         _isCancelWanted = true;
         _pacer.TickAfter(0);
         return true;
@@ -268,7 +274,8 @@ internal sealed class SlotTransfer
 
     private void GiveUp(MoveOutcome outcome)
     {
-        // The sentinels may still receive a request to complete the slot move. In that case, client requests for the moving slots stay paused until the sentinels have decided.
+        // The sentinels may still receive a request to complete the slot move. In that case, client requests for the moving slots stay paused until the
+        // sentinels have decided.
         var mayComplete = Stage == Deciding;
         _state.GiveUp(outcome, Now);
         if (Stage == Over)
@@ -293,7 +300,10 @@ internal sealed class SlotTransfer
         Release(outcome);
     }
 
-    /// <summary>Ends the slot move and frees its resources. The client requests that were paused for the move are answered first; the cleanup runs later, in a separate keyspace message.</summary>
+    /// <summary>
+    /// Ends the slot move and frees its resources. The client requests that were paused for the move are answered first; the cleanup runs later, in a separate
+    /// keyspace message.
+    /// </summary>
     private void Release(MoveOutcome outcome)
     {
         _host.Engine.Slots.SetOwnMove(null, _host.NowMs);

@@ -7,7 +7,10 @@ namespace AkkaKv.Node.Moves;
 /// <remarks>All timestamps passed to this class are milliseconds of the monotonic clock.</remarks>
 internal sealed class SourceMasterTermGuard
 {
-    /// <summary>How long a slot move waits for its source master to resume serving before the move is abandoned. This is long enough to renew a lease that lapsed only because the machine was busy.</summary>
+    /// <summary>
+    /// How long a slot move waits for its source master to resume serving before the move is abandoned. This is long enough to renew a lease that lapsed only
+    /// because the machine was busy.
+    /// </summary>
     public const long PauseMaxMs = 10_000;
 
     /// <summary>The error text for a master that cannot move slots because it is not serving.</summary>

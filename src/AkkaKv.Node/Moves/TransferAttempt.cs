@@ -4,7 +4,10 @@ using static AkkaKv.Node.Moves.ExportStage;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>One attempt to transfer all keys of the moving hash slots to the target shard over one connection. It covers the stages from <see cref="Clearing"/> to <see cref="HandingOver"/>. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// One attempt to transfer all keys of the moving hash slots to the target shard over one connection. It covers the stages from <see cref="Clearing"/> to
+/// <see cref="HandingOver"/>. Used only inside the keyspace actor.
+/// </summary>
 internal sealed class TransferAttempt
 {
     private const long HoldMaxMs = 2_000;
@@ -53,7 +56,9 @@ internal sealed class TransferAttempt
 
     private long Now => _host.Now;
 
-    /// <summary>Advances the slot transfer to its next stage if the target shard is ready. Returns the attempt's result, or null while it is still running.</summary>
+    /// <summary>
+    /// Advances the slot transfer to its next stage if the target shard is ready. Returns the attempt's result, or null while it is still running.
+    /// </summary>
     public TransferAttemptResult? Advance()
     {
         // Read replies first: the target may have sent an error before it closed the connection.
@@ -154,7 +159,8 @@ internal sealed class TransferAttempt
 
     private TransferAttemptResult? Check()
     {
-        // If the slot move's target refuses INFO, for example for lack of permission, go on without checking its free memory. A target that runs out of memory then answers OOM.
+        // If the slot move's target refuses INFO, for example for lack of permission, go on without checking its free memory. A target that runs out of memory
+        // then answers OOM.
         _target = _feed.Answer.StartsWith('-') ? new MoveTargetInfo(RoomBytes: null, _host.Quorum.IsOn) : MoveTargetInfo.Read(_feed.Answer);
         if (_target.Refusal(_host.Engine.Store.UsedMemory) is null)
         {

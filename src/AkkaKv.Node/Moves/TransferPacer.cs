@@ -21,7 +21,10 @@ internal sealed class TransferPacer(SlotMoveServices host, ExportState state, Ac
     private volatile bool _rests;
 
     /// <summary>Asks the keyspace to run the slot move's next step. Safe from any thread.</summary>
-    /// <remarks>The message to the keyspace is posted from a worker thread. The posting thread may end up running everything in the keyspace's mailbox, which would keep a socket thread from serving its other clients.</remarks>
+    /// <remarks>
+    /// The message to the keyspace is posted from a worker thread. The posting thread may end up running everything in the keyspace's mailbox, which would keep
+    /// a socket thread from serving its other clients.
+    /// </remarks>
     public void RequestTurn()
     {
         if (Interlocked.Exchange(ref _isRequested, 1) != 0)
@@ -40,7 +43,10 @@ internal sealed class TransferPacer(SlotMoveServices host, ExportState state, Ac
     }
 
     /// <summary>Schedules a check of the slot move for a timeout that ends before the next cron. Replaces the previously scheduled check.</summary>
-    /// <remarks>A check that finds the slot move still waiting schedules the next check. If earlier timers were not cancelled, every write and every periodic tick would add one more timer that keeps repeating while the move waits.</remarks>
+    /// <remarks>
+    /// A check that finds the slot move still waiting schedules the next check. If earlier timers were not cancelled, every write and every periodic tick would
+    /// add one more timer that keeps repeating while the move waits.
+    /// </remarks>
     public void TickAfter(long delayMs)
     {
         var request = ++_latestTickRequest;

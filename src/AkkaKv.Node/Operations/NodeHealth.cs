@@ -6,7 +6,9 @@ namespace AkkaKv.Node.Operations;
 /// <summary>Decides whether a node is ready for clients, for load balancers and readiness probes.</summary>
 public static class NodeHealth
 {
-    /// <summary>Why the node is not ready, or null if it is. A rolling update relies on this check: it stops the next node as soon as this node reports ready.</summary>
+    /// <summary>
+    /// Why the node is not ready, or null if it is. A rolling update relies on this check: it stops the next node as soon as this node reports ready.
+    /// </summary>
     public static string? Problem(NodeReport report)
     {
         if (report.Silent != RoleSet.None)

@@ -4,7 +4,10 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Node.Operations;
 
-/// <summary>Converts a complete <see cref="SentinelOutlook"/> to and from JSON, for exchange with nodes that run a different version of that type and so cannot deserialise its binary form. The format is a superset of the one that <see cref="SentinelViewWriter"/> and earlier releases write.</summary>
+/// <summary>
+/// Converts a complete <see cref="SentinelOutlook"/> to and from JSON, for exchange with nodes that run a different version of that type and so cannot
+/// deserialise its binary form. The format is a superset of the one that <see cref="SentinelViewWriter"/> and earlier releases write.
+/// </summary>
 internal static class OutlookJson
 {
     public static SentinelView Write(SentinelOutlook outlook) => new(JsonSerializer.Serialize(outlook, OutlookJsonContext.Default.SentinelOutlook));

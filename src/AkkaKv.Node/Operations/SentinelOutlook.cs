@@ -7,17 +7,24 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Operations;
 
 /// <summary>A sentinel's view of the cluster, for the status page of any node. It contains no secrets.</summary>
-/// <remarks>These C# record types are serialised by Hyperion, which sends type names followed by unnamed fields, so sender and receiver must have identical definitions. A sentinel therefore sends them only to a node that has asked with the same <see cref="Version"/>; any other node gets JSON in a <see cref="SentinelView"/>.</remarks>
+/// <remarks>
+/// These C# record types are serialised by Hyperion, which sends type names followed by unnamed fields, so sender and receiver must have identical definitions.
+/// A sentinel therefore sends them only to a node that has asked with the same <see cref="Version"/>; any other node gets JSON in a <see cref="SentinelView"/>.
+/// </remarks>
 /// <param name="Masters">The masters that the sentinel watches.</param>
 /// <param name="Events">The sentinel's latest events.</param>
 public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Events)
 {
-    /// <summary>The version of the types in which a sentinel sends its view of the cluster. Increment it whenever a name, a field or the namespace in this file changes.</summary>
+    /// <summary>
+    /// The version of the types in which a sentinel sends its view of the cluster. Increment it whenever a name, a field or the namespace in this file changes.
+    /// </summary>
     public const int Version = 2;
 
     private static readonly ProcessOutlook Nobody = new("", "", "", "");
 
-    /// <summary>The sentinel that this view of the cluster comes from. Its id is empty if that sentinel runs an earlier release, which does not send this property.</summary>
+    /// <summary>
+    /// The sentinel that this view of the cluster comes from. Its id is empty if that sentinel runs an earlier release, which does not send this property.
+    /// </summary>
     public ProcessOutlook Self { get; init => field = value ?? Nobody; } = Nobody;
 
     /// <summary>The sentinel's current time.</summary>
@@ -105,7 +112,9 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
         [.. failover.Steps.Select(step => new StepOutlook(step.Name, step.Ms))]);
 }
 
-/// <summary>A master that a sentinel watches, as shown on the status page; see <see cref="MasterReport"/>. <c>Slots</c> is null in a cluster without shards.</summary>
+/// <summary>
+/// A master that a sentinel watches, as shown on the status page; see <see cref="MasterReport"/>. <c>Slots</c> is null in a cluster without shards.
+/// </summary>
 public sealed record MasterOutlook(
     string Name, string? Slots, string Status, string Address, long Epoch, int Quorum, string QuorumProblem, int DataNodesCounting, InstanceOutlook[] Nodes,
     PeerOutlook[] Sentinels,

@@ -2,7 +2,10 @@ using AkkaKv.Network;
 
 namespace AkkaKv.Node.Outbound;
 
-/// <summary>Opens connections for an actor and delivers each result as a message. A stopped actor reads no messages, so this class closes any socket that the actor never took over or that connects after the actor has stopped. Thread-safe.</summary>
+/// <summary>
+/// Opens connections for an actor and delivers each result as a message. A stopped actor reads no messages, so this class closes any socket that the actor
+/// never took over or that connects after the actor has stopped. Thread-safe.
+/// </summary>
 internal sealed class ActorConnector(INetwork network)
 {
     private readonly Lock _gate = new();

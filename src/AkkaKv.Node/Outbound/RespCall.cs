@@ -93,7 +93,9 @@ internal sealed class RespCall : IReplyListener
 
     void IReplyListener.OnClosed() => End(null);
 
-    /// <summary>Stores a reply from the other server. Returns true if the call is now over, because all expected replies have arrived or a setup command was refused.</summary>
+    /// <summary>
+    /// Stores a reply from the other server. Returns true if the call is now over, because all expected replies have arrived or a setup command was refused.
+    /// </summary>
     private bool IsLast(byte[] reply)
     {
         _replies.Add(reply);
@@ -131,7 +133,8 @@ internal sealed class RespCall : IReplyListener
             first = TakeNextOutput();
         }
 
-        // Send before starting the timer and the receive, so that an already closed peer, or a short timeout on a busy machine, is reported as a failure to receive rather than to send.
+        // Send before starting the timer and the receive, so that an already closed peer, or a short timeout on a busy machine, is reported as a failure to
+        // receive rather than to send.
         connection.Send(first);
         if (_request.TimeoutKind == TimeoutKind.AfterConnecting)
         {
@@ -145,7 +148,10 @@ internal sealed class RespCall : IReplyListener
         connection.StartReceiving();
     }
 
-    /// <summary>Returns the next bytes to send to the other server. The call's stage is advanced before they are sent, so a call that is aborted in between is never wrongly reported as not sent.</summary>
+    /// <summary>
+    /// Returns the next bytes to send to the other server. The call's stage is advanced before they are sent, so a call that is aborted in between is never
+    /// wrongly reported as not sent.
+    /// </summary>
     private OutputBuffer TakeNextOutput()
     {
         var output = new OutputBuffer();

@@ -16,7 +16,9 @@ internal interface IReplyListener
 /// <summary>The connection of a <see cref="RespCall"/>. It cuts its input into replies.</summary>
 /// <param name="socket">The socket connected to the other server.</param>
 /// <param name="traffic">Counts the bytes sent and received on the connection.</param>
-/// <param name="lineLengthMax">If set, replies are read as plain lines instead of RESP, and each line must be shorter than this; see <see cref="RespRequest.LineLengthMax"/>.</param>
+/// <param name="lineLengthMax">
+/// If set, replies are read as plain lines instead of RESP, and each line must be shorter than this; see <see cref="RespRequest.LineLengthMax"/>.
+/// </param>
 /// <param name="listener">Receives the other server's replies.</param>
 internal sealed class RespCallConnection(ConnectedSocket socket, TrafficCounters traffic, int? lineLengthMax, IReplyListener listener)
     : TcpConnection(socket, traffic)

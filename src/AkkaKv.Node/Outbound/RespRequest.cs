@@ -22,7 +22,10 @@ internal sealed record RespRequest(ConnectRequest Target, OutputBuffer Commands,
     /// <summary>The period that <see cref="Timeout"/> applies to.</summary>
     public TimeoutKind TimeoutKind { get; init; }
 
-    /// <summary>If set, replies are read as single lines that must be shorter than this length, as Redis's MIGRATE reads them. If null, replies are parsed as RESP values.</summary>
+    /// <summary>
+    /// If set, replies are read as single lines that must be shorter than this length, as Redis's MIGRATE reads them. If null, replies are parsed as RESP
+    /// values.
+    /// </summary>
     public int? LineLengthMax { get; init; }
 
     /// <summary>Optional counters for the bytes that the call sends and receives.</summary>

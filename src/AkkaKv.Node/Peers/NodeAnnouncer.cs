@@ -28,7 +28,10 @@ internal sealed class NodeAnnouncer(
     /// <summary>Whether this node has begun to leave the cluster.</summary>
     public bool IsLeaving { get; private set; }
 
-    /// <summary>The message with which this node announces itself to the sentinels. In a sharded cluster it includes a digest of the node's <c>ClusterView</c>, so that the sentinels can tell whether the node needs an update.</summary>
+    /// <summary>
+    /// The message with which this node announces itself to the sentinels. In a sharded cluster it includes a digest of the node's <c>ClusterView</c>, so that
+    /// the sentinels can tell whether the node needs an update.
+    /// </summary>
     public NodeAnnouncement Announcement
     {
         get
@@ -118,14 +121,18 @@ internal sealed class NodeAnnouncer(
         messenger.TellRole(RoleNames.Sentinel, announcement);
         TellSeeds(announcement);
 
-        // Announce this node also to a sentinel in the same process, which must know the node's shard too. The sentinel replies with the slot map, which this node may have missed if it was first sent before the node's actor existed.
+        // Announce this node also to a sentinel in the same process, which must know the node's shard too. The sentinel replies with the slot map, which this
+        // node may have missed if it was first sent before the node's actor existed.
         if (self.ViewDigest is not null && (local.Keyspace ?? local.Router) is not null)
         {
             local.Sentinel?.Post(announcement);
         }
     }
 
-    /// <summary>If the node's persistent cluster information (such as the cluster id) has changed, sends it to the node's keyspace and sentinel. A sentinel also announces a new cluster id to the other nodes at once, because they refuse its commands until they know the id.</summary>
+    /// <summary>
+    /// If the node's persistent cluster information (such as the cluster id) has changed, sends it to the node's keyspace and sentinel. A sentinel also
+    /// announces a new cluster id to the other nodes at once, because they refuse its commands until they know the id.
+    /// </summary>
     public void PublishRecord()
     {
         var before = _remembered;
@@ -149,7 +156,11 @@ internal sealed class NodeAnnouncer(
         }
     }
 
-    /// <summary>Sends a message to the seed nodes while this node sees no sentinel among the cluster members. A restarted node can rejoin only when all members agree that its former process is gone, which one broken link can prevent, but it needs the shard layout earlier to serve its clients. A spare sends nothing: it has no clients, and must not be assigned a shard before it has joined.</summary>
+    /// <summary>
+    /// Sends a message to the seed nodes while this node sees no sentinel among the cluster members. A restarted node can rejoin only when all members agree
+    /// that its former process is gone, which one broken link can prevent, but it needs the shard layout earlier to serve its clients. A spare sends nothing:
+    /// it has no clients, and must not be assigned a shard before it has joined.
+    /// </summary>
     private void TellSeeds(NodeMessage message)
     {
         var isSpare = self.ViewDigest is not null && self.MasterName.Length == 0 && local.Router is null && local.Sentinel is null;

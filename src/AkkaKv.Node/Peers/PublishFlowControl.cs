@@ -36,7 +36,10 @@ internal sealed class PublishFlowControl
     /// <param name="again">Whether to repeat a probe that may have been lost. A probe is then due whenever enough bytes are unconfirmed.</param>
     public long? TakeProbe(bool again) => _sent - (again ? _confirmed : _probed) >= ProbeEveryBytes ? _probed = _sent : null;
 
-    /// <summary>Handles the reply to a pub/sub flow control probe. The confirmed position is clamped, because the reply may be meant for an earlier process at the same address.</summary>
+    /// <summary>
+    /// Handles the reply to a pub/sub flow control probe. The confirmed position is clamped, because the reply may be meant for an earlier process at the same
+    /// address.
+    /// </summary>
     public void Confirm(long position) => _confirmed = Math.Clamp(position, _confirmed, _sent);
 
     /// <summary>The number of published messages dropped since the last call.</summary>

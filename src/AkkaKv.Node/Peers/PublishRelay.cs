@@ -43,7 +43,9 @@ internal sealed class PublishRelay(
     /// <summary>Discards the pub/sub flow control state of a node that has left the cluster.</summary>
     public void Forget(HostPort node) => _targets.Remove(node);
 
-    /// <summary>Resends the pub/sub flow control probes to the other nodes, in case earlier probes were lost, and reports dropped pub/sub messages. Called every second.</summary>
+    /// <summary>
+    /// Resends the pub/sub flow control probes to the other nodes, in case earlier probes were lost, and reports dropped pub/sub messages. Called every second.
+    /// </summary>
     public void Tick()
     {
         foreach (var (node, (window, mailbox)) in _targets)

@@ -11,9 +11,13 @@ namespace AkkaKv.Node.Peers;
 /// <param name="local">The actors of this node.</param>
 /// <param name="memory">Refuses slot maps that contradict the node's own; null for a router.</param>
 /// <param name="rejoin">Stores what this node currently knows about the shards and the slot map.</param>
-/// <param name="settings">Fetches the cluster's users and settings from other data nodes when this node gets its first slot map; null if this is not a data node.</param>
+/// <param name="settings">
+/// Fetches the cluster's users and settings from other data nodes when this node gets its first slot map; null if this is not a data node.
+/// </param>
 /// <param name="network">The network, used to compare host names.</param>
-/// <param name="forgotten">Decides when this node accepts a master whose epoch is older than the one it knows, because the sentinels have forgotten a failover.</param>
+/// <param name="forgotten">
+/// Decides when this node accepts a master whose epoch is older than the one it knows, because the sentinels have forgotten a failover.
+/// </param>
 internal sealed class TopologyUpdater(
     NodeAnnouncement self, LocalRoleMailboxes local, ClusterRecordKeeper? memory, RejoinState rejoin, SettingsExchange? settings,
     INetwork network, ForgottenFailoverDetector forgotten)
@@ -47,7 +51,8 @@ internal sealed class TopologyUpdater(
             local.Router?.Post(view);
         }
 
-        // If this node knows newer shard epochs than the sentinel, send those shards back to it. A sentinel that lost its state restarts its epochs at 0, and this node would otherwise ignore all its updates.
+        // If this node knows newer shard epochs than the sentinel, send those shards back to it. A sentinel that lost its state restarts its epochs at 0, and
+        // this node would otherwise ignore all its updates.
         if (told.IsWhole && view.NewerThan(told.Shards) is { Count: > 0 } newer)
         {
             sentinel.Post(new ShardsUpdate(null, newer));

@@ -27,7 +27,10 @@ internal sealed class AttachedReplica(SharedReplicaLinkState feed, IReplicaMailb
         }
     }
 
-    /// <summary>Sends new bytes of the replication stream to a replica whose confirmation clients are waiting for. A small amount is sent directly by the socket thread, once per event loop iteration; a larger one by the replica's actor.</summary>
+    /// <summary>
+    /// Sends new bytes of the replication stream to a replica whose confirmation clients are waiting for. A small amount is sent directly by the socket thread,
+    /// once per event loop iteration; a larger one by the replica's actor.
+    /// </summary>
     public void SendSoon(INetwork network, long endOffset)
     {
         if (feed.Cursor is not { } cursor || endOffset - cursor.Offset > SentHereBytesMax)
@@ -41,7 +44,10 @@ internal sealed class AttachedReplica(SharedReplicaLinkState feed, IReplicaMailb
         }
     }
 
-    /// <summary>Sends new replication stream bytes to the replica, outside the keyspace actor. The "send scheduled" flag is cleared first, so that bytes appended too late for this send schedule another one.</summary>
+    /// <summary>
+    /// Sends new replication stream bytes to the replica, outside the keyspace actor. The "send scheduled" flag is cleared first, so that bytes appended too
+    /// late for this send schedule another one.
+    /// </summary>
     private void Send()
     {
         Interlocked.Exchange(ref _isSendPlanned, 0);

@@ -38,7 +38,9 @@ internal sealed class AttachedReplicas
     /// <param name="settings">The settings for the replicas' links.</param>
     /// <param name="fullSync">The settings for full resynchronisations.</param>
     /// <param name="directory">The directory for temporary files.</param>
-    /// <param name="streamDatabase">Returns the number of the database that is selected in the replication stream at the position of a snapshot started now.</param>
+    /// <param name="streamDatabase">
+    /// Returns the number of the database that is selected in the replication stream at the position of a snapshot started now.
+    /// </param>
     public AttachedReplicas(
         ReplicationContext context, ReplicationHistory history, ShardQuorum? quorum, ReplicaSettings settings, FullSyncSettings fullSync, string directory,
         Func<int> streamDatabase)
@@ -116,7 +118,10 @@ internal sealed class AttachedReplicas
     /// <param name="asked">The replica's replication id; none if it has no history.</param>
     /// <param name="offset">The replica's offset.</param>
     /// <param name="isOldForm">Whether the replica sent the old SYNC command instead of PSYNC.</param>
-    /// <param name="isTakeover">Whether the replica is the former master and has asked this node to take over as master. Such a replica already has all data, and reconnects once this node has a lease.</param>
+    /// <param name="isTakeover">
+    /// Whether the replica is the former master and has asked this node to take over as master. Such a replica already has all data, and reconnects once this
+    /// node has a lease.
+    /// </param>
     public void Begin(ClientSession session, ReplicationId asked, long offset, bool isOldForm, bool isTakeover = false)
     {
         var handshake = Handshake(session);
@@ -215,7 +220,10 @@ internal sealed class AttachedReplicas
     /// <summary>The attached replica with the given session number, or null.</summary>
     public AttachedReplica? Find(long number) => _replicas.GetValueOrDefault(number);
 
-    /// <summary>Returns the coordinator of full resynchronisations for a connection. Replicas have one coordinator, and observers of the replication stream have another.</summary>
+    /// <summary>
+    /// Returns the coordinator of full resynchronisations for a connection. Replicas have one coordinator, and observers of the replication stream have
+    /// another.
+    /// </summary>
     public FullSyncCoordinator SyncsOf(SharedReplicaLinkState feed) => feed.Session.Handshake.IsObserver ? ObserverSyncs : FullSyncs;
 
     /// <summary>Handles REPLCONF ACK, by which a replica confirms a replication offset.</summary>
@@ -311,7 +319,10 @@ internal sealed class AttachedReplicas
         Wake(observers: false);
     }
 
-    /// <summary>Starts sending the unsent part of the replication stream to its observers (readers that are not replicas). Observers need the stream only at a backup checkpoint, so between checkpoints this is called only for large chunks, which saves the master a send after every keyspace message.</summary>
+    /// <summary>
+    /// Starts sending the unsent part of the replication stream to its observers (readers that are not replicas). Observers need the stream only at a backup
+    /// checkpoint, so between checkpoints this is called only for large chunks, which saves the master a send after every keyspace message.
+    /// </summary>
     public void WakeObservers()
     {
         _observersWoken = (_history.Offset, Now);
@@ -338,12 +349,16 @@ internal sealed class AttachedReplicas
         }
     }
 
-    /// <summary>Returns the error with which to refuse a replica's PSYNC, or null to accept it. Until it is known which commands the replica supports, only the quorum check can refuse the PSYNC.</summary>
+    /// <summary>
+    /// Returns the error with which to refuse a replica's PSYNC, or null to accept it. Until it is known which commands the replica supports, only the quorum
+    /// check can refuse the PSYNC.
+    /// </summary>
     private string? Refusal(string name, ReplicaHandshake handshake, Dialect? dialect, ReplicationId asked, long offset)
     {
         var decision = Decide(name, handshake, dialect ?? Dialect.Current, asked, offset);
 
-        // Run the quorum check first, because it must record every quorum member's replication position, even if that replica is then refused for not supporting a command or data type.
+        // Run the quorum check first, because it must record every quorum member's replication position, even if that replica is then refused for not
+        // supporting a command or data type.
         return _quorum?.Refuses(handshake, decision) ?? Refusals.Refusal(name, dialect ?? Dialect.Current, decision);
     }
 
@@ -355,7 +370,8 @@ internal sealed class AttachedReplicas
         var (handshake, request) = (feed.Session.Handshake, new PendingPsync(asked, offset, isTakeover));
         var host = SourceAddress(feed.Connection);
 
-        // Do not probe the replica's capabilities if it is on a Unix socket, or announces a host other than the one it connected from: its announced port would belong to that other host.
+        // Do not probe the replica's capabilities if it is on a Unix socket, or announces a host other than the one it connected from: its announced port would
+        // belong to that other host.
         if (feed.Connection.IsUnix || Address(handshake, feed.Connection) != host)
         {
             BeginInDialect(feed, dialect: null, request);
@@ -370,7 +386,8 @@ internal sealed class AttachedReplicas
 
     private void Serve(AttachedReplica replica, ReplicationId asked, long offset)
     {
-        // Choose between partial and full resynchronisation again, because since the first decision the backlog may have been created, or an epoch announcement appended to the replication stream.
+        // Choose between partial and full resynchronisation again, because since the first decision the backlog may have been created, or an epoch announcement
+        // appended to the replication stream.
         var feed = replica.Feed;
         var decision = Decide(feed.Name, feed.Session.Handshake, feed.Dialect, asked, offset);
         _history.MarkIdShared();

@@ -5,7 +5,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>The part of a replica's connection to its master that runs in the keyspace actor. It tracks which master is followed, and updates the data and replication history when the connection's state changes. Only <see cref="PublishView"/> and <see cref="BeginLoad"/> run outside that actor.</summary>
+/// <summary>
+/// The part of a replica's connection to its master that runs in the keyspace actor. It tracks which master is followed, and updates the data and replication
+/// history when the connection's state changes. Only <see cref="PublishView"/> and <see cref="BeginLoad"/> run outside that actor.
+/// </summary>
 internal sealed class FollowedMaster
 {
     private readonly ReplicationContext _context;
@@ -57,10 +60,15 @@ internal sealed class FollowedMaster
     /// <summary>The settings of the link to the master; null on a master.</summary>
     public UpstreamSettings? Settings => _settings;
 
-    /// <summary>Whether this replica failed to execute a command from its master, so that its data may not match the master's at any replication offset.</summary>
+    /// <summary>
+    /// Whether this replica failed to execute a command from its master, so that its data may not match the master's at any replication offset.
+    /// </summary>
     public bool MayDiffer => IsFollowing && Session.Failed.Any;
 
-    /// <summary>On a quorum replica, records the replication offset stored in the append-only file (null if there is no file) and confirms it to the master, which delays its replies until a majority has confirmed.</summary>
+    /// <summary>
+    /// On a quorum replica, records the replication offset stored in the append-only file (null if there is no file) and confirms it to the master, which
+    /// delays its replies until a majority has confirmed.
+    /// </summary>
     public void SetKept(long? offset)
     {
         if (Offsets.SetKept(offset) && offset is { } reached && IsLinkUp)
@@ -69,7 +77,10 @@ internal sealed class FollowedMaster
         }
     }
 
-    /// <summary>Records the replication offset up to which the append-only file is fsynced (null if there is no file), and confirms that offset to the master if the master is waiting for it.</summary>
+    /// <summary>
+    /// Records the replication offset up to which the append-only file is fsynced (null if there is no file), and confirms that offset to the master if the
+    /// master is waiting for it.
+    /// </summary>
     public void SetFsynced(long? offset)
     {
         if (Offsets.SetFsynced(offset))
@@ -173,7 +184,9 @@ internal sealed class FollowedMaster
         Volatile.Write(ref _viewGeneration, generation);
     }
 
-    /// <summary>Sends the replication id and offset for the next PSYNC to the actor that connects to the master. All commands received so far have been applied by now.</summary>
+    /// <summary>
+    /// Sends the replication id and offset for the next PSYNC to the actor that connects to the master. All commands received so far have been applied by now.
+    /// </summary>
     public void SendPosition(int generation)
     {
         if (generation == _generation)
@@ -285,7 +298,9 @@ internal sealed class FollowedMaster
         _listener.StatusChanged();
     }
 
-    /// <summary>Executes a batch of commands from the master's replication stream, and tells the actor that reads the stream that they have been applied.</summary>
+    /// <summary>
+    /// Executes a batch of commands from the master's replication stream, and tells the actor that reads the stream that they have been applied.
+    /// </summary>
     public void Apply(MasterCommandBatch commands, long nowMs)
     {
         if (commands.Generation == _generation && Session.Apply(commands, nowMs))

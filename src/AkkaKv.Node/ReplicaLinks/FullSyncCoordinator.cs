@@ -5,7 +5,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Runs the full resynchronisations of this node's replicas inside the keyspace actor. It drives the <see cref="FullSyncQueue"/>, takes the snapshots, and passes them in chunks to the actor that sends to each replica.</summary>
+/// <summary>
+/// Runs the full resynchronisations of this node's replicas inside the keyspace actor. It drives the <see cref="FullSyncQueue"/>, takes the snapshots, and
+/// passes them in chunks to the actor that sends to each replica.
+/// </summary>
 internal sealed class FullSyncCoordinator(
     ReplicationContext context, AttachedReplicas replicas, ReplicationHistory history, FullSyncSettings settings, Func<int> streamDatabase)
 {
@@ -25,7 +28,10 @@ internal sealed class FullSyncCoordinator(
 
     private long Now => context.MonotonicMs;
 
-    /// <summary>Queues a replica for a full resynchronisation. The replica gets an unshared snapshot if it needs the snapshot's length in advance (it does not support the EOF marker) or has asked for a filtered snapshot.</summary>
+    /// <summary>
+    /// Queues a replica for a full resynchronisation. The replica gets an unshared snapshot if it needs the snapshot's length in advance (it does not support
+    /// the EOF marker) or has asked for a filtered snapshot.
+    /// </summary>
     public void Ask(SharedReplicaLinkState feed)
     {
         var handshake = feed.Session.Handshake;
@@ -126,7 +132,8 @@ internal sealed class FullSyncCoordinator(
             return;
         }
 
-        // A replica that asks for a filtered snapshot (REPLCONF rdb-filter-only) never shares it with others, so only the first replica's handshake needs checking for a filter.
+        // A replica that asks for a filtered snapshot (REPLCONF rdb-filter-only) never shares it with others, so only the first replica's handshake needs
+        // checking for a filter.
         var handshake = replicas.Find(numbers[0])?.Feed.Session.Handshake;
         var isForValkey = numbers.Any(number => replicas.Find(number)?.Feed.Dialect == Dialect.Valkey9);
         if (handshake is { ExcludesData: true })
@@ -187,7 +194,10 @@ internal sealed class FullSyncCoordinator(
         Perform();
     }
 
-    /// <summary>Disconnects a replica that does not support some key in the snapshot, before that key is sent to it. The snapshot continues for the other replicas once the connection has closed.</summary>
+    /// <summary>
+    /// Disconnects a replica that does not support some key in the snapshot, before that key is sent to it. The snapshot continues for the other replicas once
+    /// the connection has closed.
+    /// </summary>
     private bool DropIfUnable(long number, SnapshotDump snapshot)
     {
         if (replicas.Find(number)?.Feed is not { } feed || snapshot.NewerKeys.FirstOrDefault(key => !feed.Dialect.Holds(key.Feature)) is not { } obstacle)

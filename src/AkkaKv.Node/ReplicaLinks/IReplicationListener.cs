@@ -3,7 +3,9 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <summary>Callbacks from replication to the rest of the data node. Called inside the keyspace actor.</summary>
 internal interface IReplicationListener
 {
-    /// <summary>Whether clients are waiting for replies that only this node can send. A planned failover lets the node send them before it gives up the master role.</summary>
+    /// <summary>
+    /// Whether clients are waiting for replies that only this node can send. A planned failover lets the node send them before it gives up the master role.
+    /// </summary>
     bool OwesAnswers { get; }
 
     /// <summary>Called when the node's role, its master or the state of its link to the master has changed.</summary>

@@ -23,7 +23,9 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     /// <summary>Records that a replica is disconnected because it cannot store a key.</summary>
     /// <param name="feed">The state of the disconnected replica.</param>
     /// <param name="obstacle">The key that the replica cannot store.</param>
-    /// <param name="streamEnd">The replication offset that the replica cannot pass, because it cannot store a key written there; null if that key was in the replica's snapshot.</param>
+    /// <param name="streamEnd">
+    /// The replication offset that the replica cannot pass, because it cannot store a key written there; null if that key was in the replica's snapshot.
+    /// </param>
     public void Disconnected(SharedReplicaLinkState feed, IncompatibleKey obstacle, long? streamEnd)
     {
         var incident = Note(feed.Name, feed.Dialect, obstacle);
@@ -56,7 +58,9 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
             feed.Dialect == Dialect.Redis70 ? "7.0" : "7.4");
     }
 
-    /// <summary>Records that a snapshot has begun for a replica. If the replica was recently found unable to store some key, it gets no further snapshot for a minute.</summary>
+    /// <summary>
+    /// Records that a snapshot has begun for a replica. If the replica was recently found unable to store some key, it gets no further snapshot for a minute.
+    /// </summary>
     public void SnapshotBegins(SharedReplicaLinkState feed)
     {
         if (_incidents.TryGetValue((feed.Name, feed.Dialect), out var incident) && Now - incident.NotedAtMs <= ForgetAfterMs)
@@ -75,11 +79,15 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
             ? SyncDecision.Full(FullSyncReason.UnknownCommandInBacklog)
             : byHistory;
 
-    /// <summary>Returns the error to send a replica that must not resynchronise now, because it cannot store the master's data or has reached its limit of one snapshot per minute; otherwise null.</summary>
+    /// <summary>
+    /// Returns the error to send a replica that must not resynchronise now, because it cannot store the master's data or has reached its limit of one snapshot
+    /// per minute; otherwise null.
+    /// </summary>
     /// <remarks>After NOMASTERLINK Redis and Valkey log the text and try again later. After ERR they would fall back to SYNC.</remarks>
     public string? Refusal(string replica, Dialect dialect, SyncDecision decision)
     {
-        // Check an older AkkaKv replica for search index support even on a partial resync: if it loaded files written by this release, its offset matches but it lacks the indexes. A Redis replica is exempt, because it may be the former master from which the indexes came.
+        // Check an older AkkaKv replica for search index support even on a partial resync: if it loaded files written by this release, its offset matches but
+        // it lacks the indexes. A Redis replica is exempt, because it may be the former master from which the indexes came.
         var lacksIndexes = dialect.Core() == Dialect.Current && context.Engine.Indexes.All.Count > 0;
         if ((decision.IsContinue && !lacksIndexes) || dialect == Dialect.Current)
         {
@@ -106,7 +114,10 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
             : null;
     }
 
-    /// <summary>Finds a key that the replica's server version cannot store. Hashes with expiring fields are found through the database's expiry index. Other such keys, like streams, are found only during a snapshot, so only the last one found is rechecked here.</summary>
+    /// <summary>
+    /// Finds a key that the replica's server version cannot store. Hashes with expiring fields are found through the database's expiry index. Other such keys,
+    /// like streams, are found only during a snapshot, so only the last one found is rechecked here.
+    /// </summary>
     private IncompatibleKey? FindObstacle(Dialect dialect, IncompatibleKey? last)
     {
         if (IncompatibleKey.OfIndexes(context.Engine.Indexes.GetDefinitionRequests()) is { } definition)

@@ -63,7 +63,10 @@ internal sealed class MasterConnectOptions(NodeSettings settings, ServerSettings
             Takeover: takeover));
     }
 
-    /// <summary>Returns the settings for a connection to a master with this replica's details added: credentials, source address, cluster id, and the address that it announces.</summary>
+    /// <summary>
+    /// Returns the settings for a connection to a master with this replica's details added: credentials, source address, cluster id, and the address that it
+    /// announces.
+    /// </summary>
     public UpstreamSettings Introduce(UpstreamSettings link) => link.With(Credentials) with
     {
         ClusterId = ChosenByOperator is null ? guard.ClusterId : "",

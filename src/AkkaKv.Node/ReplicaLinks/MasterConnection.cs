@@ -37,7 +37,10 @@ internal sealed class MasterConnection : TcpConnection
     /// <summary>Consumes the first bytes of <see cref="Unread"/>.</summary>
     public void Consume(int count) => InputStart += count;
 
-    /// <summary>Parses and consumes the complete commands in <see cref="Unread"/>. Returns the protocol error if the master's replication stream is malformed, otherwise null.</summary>
+    /// <summary>
+    /// Parses and consumes the complete commands in <see cref="Unread"/>. Returns the protocol error if the master's replication stream is malformed, otherwise
+    /// null.
+    /// </summary>
     public string? ParseCommands()
     {
         Commands.Clear();

@@ -12,7 +12,10 @@ internal abstract class MasterLinkKeyspaceWork(FollowedMaster master, int genera
 
     public abstract void Execute(KeyspaceWorkContext turn);
 
-    /// <summary>Asks the keyspace for the replication position from which to resync with the master. It is answered only after all earlier messages to the keyspace have been handled.</summary>
+    /// <summary>
+    /// Asks the keyspace for the replication position from which to resync with the master. It is answered only after all earlier messages to the keyspace have
+    /// been handled.
+    /// </summary>
     internal sealed class ResyncPositionRequest(FollowedMaster master, int generation) : MasterLinkKeyspaceWork(master, generation)
     {
         public override void Execute(KeyspaceWorkContext turn) => Master.SendPosition(Generation);
@@ -43,13 +46,18 @@ internal abstract class MasterLinkKeyspaceWork(FollowedMaster master, int genera
     }
 }
 
-/// <summary>A batch of commands from the master's replication stream, to be executed by the keyspace actor. Each replication link reuses one instance for all its batches.</summary>
+/// <summary>
+/// A batch of commands from the master's replication stream, to be executed by the keyspace actor. Each replication link reuses one instance for all its
+/// batches.
+/// </summary>
 internal sealed class MasterCommandBatch(FollowedMaster master, int generation, MasterConnection connection) : IKeyspaceWork
 {
     /// <summary>The replication offset that the replica has reached after it has applied this batch of commands.</summary>
     public long Offset { get; set; }
 
-    /// <summary>The replication offset at which the master requested an acknowledgement (REPLCONF GETACK) in this batch of commands; -1 if it did not.</summary>
+    /// <summary>
+    /// The replication offset at which the master requested an acknowledgement (REPLCONF GETACK) in this batch of commands; -1 if it did not.
+    /// </summary>
     public long AckRequestedAt { get; set; } = -1;
 
     public int Generation => generation;

@@ -45,7 +45,9 @@ internal sealed class MasterSession(
         }
     }
 
-    /// <summary>Starts a new session for executing the master's replication stream. An unfinished transaction is dropped, because the master will send it again.</summary>
+    /// <summary>
+    /// Starts a new session for executing the master's replication stream. An unfinished transaction is dropped, because the master will send it again.
+    /// </summary>
     public void Renew(string address, int database, long nowMs)
     {
         End();
@@ -57,7 +59,10 @@ internal sealed class MasterSession(
         _session.DatabaseIndex = database;
     }
 
-    /// <summary>Ends the session that executes the master's replication stream, if there is one. The selected database is remembered, because if this node's promotion is undone, the master's stream continues without a new SELECT.</summary>
+    /// <summary>
+    /// Ends the session that executes the master's replication stream, if there is one. The selected database is remembered, because if this node's promotion
+    /// is undone, the master's stream continues without a new SELECT.
+    /// </summary>
     public void End()
     {
         _lastDatabase = Database;
@@ -70,7 +75,10 @@ internal sealed class MasterSession(
         _session = null;
     }
 
-    /// <summary>Executes commands from the master's replication stream, and appends each to this node's own replication stream. A transaction is appended as a whole, so that the replication offset never falls inside a transaction. Returns false if the link to the master must be closed.</summary>
+    /// <summary>
+    /// Executes commands from the master's replication stream, and appends each to this node's own replication stream. A transaction is appended as a whole, so
+    /// that the replication offset never falls inside a transaction. Returns false if the link to the master must be closed.
+    /// </summary>
     public bool Apply(MasterCommandBatch commands, long nowMs)
     {
         if (_session is not { } session)

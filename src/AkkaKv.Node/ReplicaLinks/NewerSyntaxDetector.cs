@@ -4,10 +4,16 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Scans a replicated command, one argument at a time, for commands and options of Redis 8 and Valkey that a replica's server version does not support. AkkaKv never generates those itself. But a node that replicates from such a server forwards that server's replication stream, and cannot rewrite it because the offsets must stay the same.</summary>
+/// <summary>
+/// Scans a replicated command, one argument at a time, for commands and options of Redis 8 and Valkey that a replica's server version does not support. AkkaKv
+/// never generates those itself. But a node that replicates from such a server forwards that server's replication stream, and cannot rewrite it because the
+/// offsets must stay the same.
+/// </summary>
 internal sealed class NewerSyntaxDetector(Dialect dialect)
 {
-    /// <summary>Only this many bytes of each argument are examined. Every command name and option is shorter, so a truncated argument cannot match one.</summary>
+    /// <summary>
+    /// Only this many bytes of each argument are examined. Every command name and option is shorter, so a truncated argument cannot match one.
+    /// </summary>
     public const int WordLengthMax = 16;
 
     private readonly bool _isRedis8 = dialect.Core() is Dialect.Redis88 or Dialect.Current;
@@ -73,7 +79,10 @@ internal sealed class NewerSyntaxDetector(Dialect dialect)
     /// <summary>Whether the argument at this index can be an option. Keys, members and values are skipped, whatever they look like.</summary>
     public bool Wants(int index) => _expected != ExpectedArgument.Nothing && index == _nextIndex;
 
-    /// <summary>Checks whether an argument is an option that the replica does not support, looking only at its first bytes. Call it only for arguments for which <see cref="Wants"/> is true.</summary>
+    /// <summary>
+    /// Checks whether an argument is an option that the replica does not support, looking only at its first bytes. Call it only for arguments for which
+    /// <see cref="Wants"/> is true.
+    /// </summary>
     public void Read(ReadOnlySpan<byte> argument)
     {
         var word = Upper(argument, stackalloc char[WordLengthMax]);

@@ -71,7 +71,10 @@ internal sealed class OutgoingReplicationStream(
         }
     }
 
-    /// <summary>If the data no longer match the replication stream, starts a new stream with a new replication id. This node's replicas then need a full resynchronisation, and so does the node itself if it has a master.</summary>
+    /// <summary>
+    /// If the data no longer match the replication stream, starts a new stream with a new replication id. This node's replicas then need a full
+    /// resynchronisation, and so does the node itself if it has a master.
+    /// </summary>
     public void ResetHistoryIfDiverged()
     {
         if (!_hasDiverged)

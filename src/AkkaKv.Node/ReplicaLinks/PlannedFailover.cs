@@ -61,7 +61,10 @@ internal sealed class PlannedFailover(ReplicationContext context, ReplicationHis
         Perform();
     }
 
-    /// <summary>Whether the master may append a REPLCONF GETACK to the replication stream, which advances the offset. A planned failover allows just one, at its start, to avoid waiting up to a second for the replicas' periodic confirmations.</summary>
+    /// <summary>
+    /// Whether the master may append a REPLCONF GETACK to the replication stream, which advances the offset. A planned failover allows just one, at its start,
+    /// to avoid waiting up to a second for the replicas' periodic confirmations.
+    /// </summary>
     public bool MayAskForConfirmation()
     {
         if (!IsUnderWay)

@@ -79,7 +79,10 @@ internal static class ReplicaCapabilityProbe
             ? Of(Knows(fields), Knows(streams), KnowsModuleCommand(vectors), replies.TakeLast(LoadedModules.Length).All(reply => KnowsModuleCommand(reply)))
             : null;
 
-    /// <summary>Whether the probed server could be a Redis replica: it must not know DELIFEQ, which no Redis has, and must refuse WAIT, which only a master executes. Behind a tunnel, the replica's port may lead to a different server, even to this node.</summary>
+    /// <summary>
+    /// Whether the probed server could be a Redis replica: it must not know DELIFEQ, which no Redis has, and must refuse WAIT, which only a master executes.
+    /// Behind a tunnel, the replica's port may lead to a different server, even to this node.
+    /// </summary>
     private static bool MayBeRedisReplica(ReadOnlySpan<byte> foreign, ReadOnlySpan<byte> wait) => Knows(foreign) == false && wait.StartsWith("-"u8);
 
     private static Dialect? Of(bool? knowsFieldExpiry, bool? knowsStreamState, bool hasVectorSets, bool hasModules) =>
@@ -94,7 +97,10 @@ internal static class ReplicaCapabilityProbe
             _ => null,
         };
 
-    /// <summary>Whether the reply to a probe shows that the replica supports a module's command. A module may check the argument count itself, so the probe may get an authentication or role error instead; Redis returns those errors only for commands that exist.</summary>
+    /// <summary>
+    /// Whether the reply to a probe shows that the replica supports a module's command. A module may check the argument count itself, so the probe may get an
+    /// authentication or role error instead; Redis returns those errors only for commands that exist.
+    /// </summary>
     private static bool KnowsModuleCommand(ReadOnlySpan<byte> reply) => Knows(reply) ?? reply.StartsWith("-"u8);
 
     private static bool? Knows(ReadOnlySpan<byte> reply)

@@ -10,7 +10,10 @@ internal abstract record ReplicaMessage
     {
     }
 
-    /// <summary>Tells the actor that feeds a replica how the replica's PSYNC was decided and where to start reading the replication stream. Sent immediately for a partial resynchronisation, otherwise when the snapshot begins.</summary>
+    /// <summary>
+    /// Tells the actor that feeds a replica how the replica's PSYNC was decided and where to start reading the replication stream. Sent immediately for a
+    /// partial resynchronisation, otherwise when the snapshot begins.
+    /// </summary>
     internal sealed record BeginReplicaSync(ReplicaInput.PsyncDecided Decided, ReplicationCursor Cursor) : ReplicaMessage;
 
     /// <summary>Refuses the replica's PSYNC with the given error.</summary>

@@ -174,7 +174,10 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <summary>The database that the replication stream has selected.</summary>
     private int StreamDatabase => IsReplica ? _master.Session.Database : Math.Max(_context.Engine.Propagation.SelectedDatabase, 0);
 
-    /// <summary>Gives the node its configured replication role, once the command engine exists. A replica does not connect to its master until <see cref="Release"/> is called.</summary>
+    /// <summary>
+    /// Gives the node its configured replication role, once the command engine exists. A replica does not connect to its master until <see cref="Release"/> is
+    /// called.
+    /// </summary>
     public void Start()
     {
         Quorum.Start();
@@ -229,7 +232,10 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <inheritdoc cref="AttachedReplicas.WakeObservers"/>
     public void WakeObservers() => _replicas.WakeObservers();
 
-    /// <summary>Records the replication offset that the append-only file has reached (null without such a file), and how durably it is stored. Called after each keyspace message.</summary>
+    /// <summary>
+    /// Records the replication offset that the append-only file has reached (null without such a file), and how durably it is stored. Called after each
+    /// keyspace message.
+    /// </summary>
     public void SetKept((long? Offset, DurabilityLevel By) kept)
     {
         if (!Quorum.IsOn)
@@ -241,7 +247,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         _master.SetKept(kept.Offset);
     }
 
-    /// <summary>Records the replication offset up to which the append-only file is fsynced; null without such a file. Called after each keyspace message.</summary>
+    /// <summary>
+    /// Records the replication offset up to which the append-only file is fsynced; null without such a file. Called after each keyspace message.
+    /// </summary>
     public void SetFsynced(long? offset) => _master.SetFsynced(offset);
 
     /// <summary>Runs replication's periodic work; call several times a second.</summary>
@@ -348,6 +356,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
 
     void IQuorumHost.LeadershipEnded() => _listener.LeadershipEnded();
 
-    /// <summary>The database that is selected at the start of the replication stream that follows a snapshot. A master sends a new SELECT at that point, so 0 will do. A replica only forwards its master's stream, so the database currently selected in that stream applies.</summary>
+    /// <summary>
+    /// The database that is selected at the start of the replication stream that follows a snapshot. A master sends a new SELECT at that point, so 0 will do. A
+    /// replica only forwards its master's stream, so the database currently selected in that stream applies.
+    /// </summary>
     private int DatabaseAfterSnapshot() => IsReplica ? _master.Session.Database : 0;
 }

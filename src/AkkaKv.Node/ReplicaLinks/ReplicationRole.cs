@@ -20,7 +20,10 @@ internal sealed class ReplicationRole(
 
     private bool IsReplica => master.IsFollowing;
 
-    /// <summary>Makes the node a master or a replica at startup, as configured. The status listener is not notified, because the node's first status report includes the role anyway.</summary>
+    /// <summary>
+    /// Makes the node a master or a replica at startup, as configured. The status listener is not notified, because the node's first status report includes the
+    /// role anyway.
+    /// </summary>
     public void Start()
     {
         if (access.ConfiguredMaster is { } configured)
@@ -115,7 +118,8 @@ internal sealed class ReplicationRole(
             "MASTER MODE enabled. New replication ID is {0}, the old one {1} is valid up to offset {2}", history.Id, history.SecondId, history.SecondOffset);
         if (master.Session.Failed.Any)
         {
-            // This node failed to execute some commands of its former master, but other replicas did execute them. Force a full resynchronisation, because after a partial one their data would differ from this new master's.
+            // This node failed to execute some commands of its former master, but other replicas did execute them. Force a full resynchronisation, because
+            // after a partial one their data would differ from this new master's.
             context.Log.Warning(
                 "This node could not execute all commands of its former master. Its data are now authoritative, and its replicas get a full resynchronisation");
             master.Session.Failed.Forget();

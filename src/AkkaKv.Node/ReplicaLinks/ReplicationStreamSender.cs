@@ -69,7 +69,10 @@ internal sealed class ReplicationStreamSender
         _keyspace.Post(new ReplicaKeyspaceWork.ReplicaActorStopped(_replicas, _feed));
     }
 
-    /// <summary>Tries to send the unsent part of the replication stream to the replica directly from the calling thread. Returns false if it exceeds <paramref name="bytesMax"/> bytes, or if the replica's actor must send it for another reason.</summary>
+    /// <summary>
+    /// Tries to send the unsent part of the replication stream to the replica directly from the calling thread. Returns false if it exceeds
+    /// <paramref name="bytesMax"/> bytes, or if the replica's actor must send it for another reason.
+    /// </summary>
     public bool TrySendHere(int bytesMax)
     {
         if (!_gate.TryEnter())
@@ -265,7 +268,8 @@ internal sealed class ReplicationStreamSender
 
     private void AskForPiece()
     {
-        // Yield the CPU now, while no client waits for this thread. Otherwise the OS would preempt the thread while it serialises a snapshot chunk inside the keyspace actor, stalling every client for milliseconds.
+        // Yield the CPU now, while no client waits for this thread. Otherwise the OS would preempt the thread while it serialises a snapshot chunk inside the
+        // keyspace actor, stalling every client for milliseconds.
         _actor.YieldProcessor();
         _awaitsPiece = true;
         _keyspace.Post(new ReplicaKeyspaceWork.SnapshotChunkRequest(_replicas, _feed));

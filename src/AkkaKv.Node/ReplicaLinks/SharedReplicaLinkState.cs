@@ -22,7 +22,10 @@ internal sealed class SharedReplicaLinkState(long number, IReplicaConnection con
 
     public ReplicaSession Session { get; } = session;
 
-    /// <summary>The replica's read position in the replication stream; null until it has one. Only the keyspace uses this property; the replica's actor receives the cursor in <see cref="ReplicaMessage.BeginReplicaSync"/>.</summary>
+    /// <summary>
+    /// The replica's read position in the replication stream; null until it has one. Only the keyspace uses this property; the replica's actor receives the
+    /// cursor in <see cref="ReplicaMessage.BeginReplicaSync"/>.
+    /// </summary>
     public ReplicationCursor? Cursor { get; set; }
 
     /// <summary>The address and port under which the replica is known.</summary>
@@ -43,10 +46,15 @@ internal sealed class SharedReplicaLinkState(long number, IReplicaConnection con
         set => _streamer = value;
     }
 
-    /// <summary>Records when a replica last confirmed its offset. During normal streaming the replica's actor needs that only as a sign of life, so it can read the time at its next timer tick.</summary>
+    /// <summary>
+    /// Records when a replica last confirmed its offset. During normal streaming the replica's actor needs that only as a sign of life, so it can read the time
+    /// at its next timer tick.
+    /// </summary>
     public void NoteAck(long nowMs) => Volatile.Write(ref _ackedAtMs, nowMs);
 
-    /// <summary>Returns and clears the time of the replica's last confirmation, as recorded by <see cref="NoteAck"/>; null if there was none since the previous call.</summary>
+    /// <summary>
+    /// Returns and clears the time of the replica's last confirmation, as recorded by <see cref="NoteAck"/>; null if there was none since the previous call.
+    /// </summary>
     public long? TakeAck() => Interlocked.Exchange(ref _ackedAtMs, long.MinValue) is var atMs and not long.MinValue ? atMs : null;
 
     /// <summary>Applies new settings to the replica's link.</summary>
@@ -59,7 +67,10 @@ internal sealed class SharedReplicaLinkState(long number, IReplicaConnection con
         }
     }
 
-    /// <summary>Called when the replication stream has grown. Returns whether the replica's actor must be woken; after returning true, it returns false until the actor calls <see cref="ClearWakeFlag"/>.</summary>
+    /// <summary>
+    /// Called when the replication stream has grown. Returns whether the replica's actor must be woken; after returning true, it returns false until the actor
+    /// calls <see cref="ClearWakeFlag"/>.
+    /// </summary>
     public bool TryWake() => Interlocked.Exchange(ref _isAwake, 1) == 0;
 
     /// <summary>Queues everything in <paramref name="output"/> for the replica, and empties that buffer.</summary>
@@ -73,7 +84,10 @@ internal sealed class SharedReplicaLinkState(long number, IReplicaConnection con
         Connection.Send(output);
     }
 
-    /// <summary>Clears the flag that says the replica's actor has been woken; the actor does so before it reads the replication stream. This needs a full memory fence: with a plain write, the actor could miss newly appended data while <see cref="TryWake"/> still sees the flag set and does not wake it.</summary>
+    /// <summary>
+    /// Clears the flag that says the replica's actor has been woken; the actor does so before it reads the replication stream. This needs a full memory fence:
+    /// with a plain write, the actor could miss newly appended data while <see cref="TryWake"/> still sees the flag set and does not wake it.
+    /// </summary>
     public void ClearWakeFlag() => Interlocked.Exchange(ref _isAwake, 0);
 }
 

@@ -10,7 +10,10 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// replica skips the command and still confirms its offset, so it must never get that command. Runs on the replica's actor; a replica that understands
 /// everything has no filter.
 /// </summary>
-/// <remarks>The filter does not buffer the replication stream. It detects an unsupported command before that command's last byte is sent. Closing the connection at that point is safe, because a replica never executes an incomplete command or transaction.</remarks>
+/// <remarks>
+/// The filter does not buffer the replication stream. It detects an unsupported command before that command's last byte is sent. Closing the connection at that
+/// point is safe, because a replica never executes an incomplete command or transaction.
+/// </remarks>
 internal sealed class StreamCompatibilityFilter(Dialect dialect)
 {
     /// <summary>The maximum number of bytes reported of a key that the replica cannot handle; a longer key is truncated.</summary>
@@ -45,7 +48,10 @@ internal sealed class StreamCompatibilityFilter(Dialect dialect)
 
     private ReadOnlySpan<byte> Name => _name.AsSpan(0, _nameLength);
 
-    /// <summary>Inspects the next bytes of the replication stream and returns how many of them may be sent to the replica. That is all of them, unless an unsupported command (<see cref="Obstacle"/>) was found.</summary>
+    /// <summary>
+    /// Inspects the next bytes of the replication stream and returns how many of them may be sent to the replica. That is all of them, unless an unsupported
+    /// command (<see cref="Obstacle"/>) was found.
+    /// </summary>
     public int Pass(ReadOnlySpan<byte> bytes)
     {
         var commandAt = 0;

@@ -6,7 +6,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>A replica's connection to its master. It owns the socket and runs the <see cref="UpstreamLink"/> state machine. It passes replicated commands to the keyspace in batches; it loads a snapshot itself, and passes it to the keyspace once it is complete.</summary>
+/// <summary>
+/// A replica's connection to its master. It owns the socket and runs the <see cref="UpstreamLink"/> state machine. It passes replicated commands to the
+/// keyspace in batches; it loads a snapshot itself, and passes it to the keyspace once it is complete.
+/// </summary>
 /// <param name="master">The keyspace's side of the link to the master.</param>
 /// <param name="access">Provides the TLS certificates for each connection to the master.</param>
 /// <param name="traffic">Counts the bytes of the link to the master.</param>
@@ -203,7 +206,10 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
         Step(UpstreamInput.UpstreamTimerTick.Instance);
     }
 
-    /// <summary>Processes the bytes received from the master, and then resumes receiving. Commands of the replication stream go to the keyspace; all other bytes go to the replication link's state machine.</summary>
+    /// <summary>
+    /// Processes the bytes received from the master, and then resumes receiving. Commands of the replication stream go to the keyspace; all other bytes go to
+    /// the replication link's state machine.
+    /// </summary>
     private void Advance(MasterConnection connection)
     {
         while (connection == _connection && connection.Unread.Length > 0 && !_keyspaceHasBuffer)
@@ -245,7 +251,10 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
         connection.Resume(_link?.State == UpstreamState.Streaming);
     }
 
-    /// <summary>Passes the complete commands received from the master to the keyspace. Returns false if no command is complete yet, or if the replication stream is corrupt.</summary>
+    /// <summary>
+    /// Passes the complete commands received from the master to the keyspace. Returns false if no command is complete yet, or if the replication stream is
+    /// corrupt.
+    /// </summary>
     private bool GiveCommands(MasterConnection connection)
     {
         if (connection.ParseCommands() is { } problem)

@@ -47,10 +47,15 @@ internal abstract record UpstreamMessage
     /// <summary>Reports that the keyspace has applied the last batch of the master's commands.</summary>
     internal sealed record MasterCommandsApplied(MasterCommandBatch Commands) : UpstreamMessage;
 
-    /// <summary>Reports that the replica has fsynced up to the offset that its master is waiting for. The replica then confirms the offset at once, instead of at the next periodic confirmation.</summary>
+    /// <summary>
+    /// Reports that the replica has fsynced up to the offset that its master is waiting for. The replica then confirms the offset at once, instead of at the
+    /// next periodic confirmation.
+    /// </summary>
     internal sealed record OffsetFsynced(int Generation, long Offset) : UpstreamMessage;
 
-    /// <summary>Reports that the replica's keyspace has replaced its data with the master's snapshot. The receiver of this message must free the old data.</summary>
+    /// <summary>
+    /// Reports that the replica's keyspace has replaced its data with the master's snapshot. The receiver of this message must free the old data.
+    /// </summary>
     internal sealed record SnapshotInstalled(int Generation, DetachedMemory Old) : UpstreamMessage;
 
     /// <summary>Tells the replication link to close its connection to the master, because the keyspace can no longer use that connection.</summary>

@@ -15,7 +15,10 @@ internal sealed class LingeringSockets
 
     private readonly List<RouterSocket> _sockets = [];
 
-    /// <summary>Keeps a finished client's socket open until its output is delivered. Returns false if the socket can be closed now, because all earlier output is delivered and the last output is small enough to be sent at once.</summary>
+    /// <summary>
+    /// Keeps a finished client's socket open until its output is delivered. Returns false if the socket can be closed now, because all earlier output is
+    /// delivered and the last output is small enough to be sent at once.
+    /// </summary>
     public bool TryAdd(RouterSocket socket, long lastBytes)
     {
         if (lastBytes <= BurstBytes && socket.IsAllDelivered)

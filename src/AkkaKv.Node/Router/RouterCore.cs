@@ -55,7 +55,9 @@ internal sealed class RouterCore
         _loops = [.. Enumerable.Range(0, machine.Network.SocketThreads).Select(thread => new RouterLoopHost(_context, common, hasShards, thread))];
     }
 
-    /// <summary>The sentinels that the router asks for the master's address. Empty in a sharded cluster, where the router learns the masters from the cluster instead.</summary>
+    /// <summary>
+    /// The sentinels that the router asks for the master's address. Empty in a sharded cluster, where the router learns the masters from the cluster instead.
+    /// </summary>
     public IEnumerable<HostPort> Sentinels => HasShards ? [] : _settings.Sentinels;
 
     /// <summary>The certificates for connections to sentinels and masters; null: without TLS.</summary>
@@ -188,7 +190,9 @@ internal sealed class RouterCore
         };
     }
 
-    /// <summary>Lists each shard's master. Shards that have left the cluster are skipped: the slot map still names them, but their nodes are no longer known.</summary>
+    /// <summary>
+    /// Lists each shard's master. Shards that have left the cluster are skipped: the slot map still names them, but their nodes are no longer known.
+    /// </summary>
     private static List<(string, HostPort?)> MastersOf(ClusterView view) => view is { IsComplete: true, Map: { } map }
         ? [.. map.Shards.Select(view.Find).OfType<Shard>().Select(shard => (shard.Name, (HostPort?)shard.Master.Address))]
         : [("of all shards", null)];

@@ -65,7 +65,10 @@ internal sealed class RouterLoopHost : IRouterHost
         return new LoopLockScope(this);
     }
 
-    /// <summary>Runs an action on the router's event loop. If called from inside the loop, as some socket callbacks are, the action is queued until the loop's current call returns.</summary>
+    /// <summary>
+    /// Runs an action on the router's event loop. If called from inside the loop, as some socket callbacks are, the action is queued until the loop's current
+    /// call returns.
+    /// </summary>
     public void Run(Action work)
     {
         if (_gate.IsHeldByCurrentThread)
@@ -114,7 +117,8 @@ internal sealed class RouterLoopHost : IRouterHost
 
     void IRouterHost.Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside)
     {
-        // The threads that serve client sockets can also serve this outgoing socket only if it is opened by a blocking connect. Such a connect is quick when we already have a connection to the same IP address. It is not used with TLS, which needs the host name to check the certificate.
+        // The threads that serve client sockets can also serve this outgoing socket only if it is opened by a blocking connect. Such a connect is quick when we
+        // already have a connection to the same IP address. It is not used with TLS, which needs the host name to check the certificate.
         var request = beside is RouterSocket open && _context.LinkTls is null
             ? new ConnectRequest(open.RemoteEndPoint.Address.ToString(), master.Port) { SharesAcceptedThreads = true }
             : new ConnectRequest(master.Host, master.Port, _context.LinkTls);
@@ -200,7 +204,10 @@ internal sealed class RouterLoopHost : IRouterHost
         }
     }
 
-    /// <summary>Holds the router loop's lock until disposed. Disposal also flushes the loop's pending output; on a socket thread the flush is postponed until all events of the current poll have been handled.</summary>
+    /// <summary>
+    /// Holds the router loop's lock until disposed. Disposal also flushes the loop's pending output; on a socket thread the flush is postponed until all events
+    /// of the current poll have been handled.
+    /// </summary>
     public readonly struct LoopLockScope(RouterLoopHost host) : IDisposable
     {
         /// <inheritdoc/>

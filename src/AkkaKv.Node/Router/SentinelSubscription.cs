@@ -75,7 +75,10 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
         Send(output);
     }
 
-    /// <summary>Handles a sentinel's reply. The master's epoch comes from the reply to SENTINEL MASTER, and its address from the following reply to GET-MASTER-ADDR-BY-NAME.</summary>
+    /// <summary>
+    /// Handles a sentinel's reply. The master's epoch comes from the reply to SENTINEL MASTER, and its address from the following reply to
+    /// GET-MASTER-ADDR-BY-NAME.
+    /// </summary>
     private void Hear(RespValue reply)
     {
         if (reply.Items.Count > 2)
@@ -95,7 +98,11 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
         }
     }
 
-    /// <summary>Whether the address from GET-MASTER-ADDR-BY-NAME belongs to the epoch from SENTINEL MASTER, which shows a new epoch before the sentinel has saved and reports the new address. Normally both commands must show the same address. While the sentinel leads a failover, SENTINEL MASTER still shows the old master, so the addresses must differ.</summary>
+    /// <summary>
+    /// Whether the address from GET-MASTER-ADDR-BY-NAME belongs to the epoch from SENTINEL MASTER, which shows a new epoch before the sentinel has saved and
+    /// reports the new address. Normally both commands must show the same address. While the sentinel leads a failover, SENTINEL MASTER still shows the old
+    /// master, so the addresses must differ.
+    /// </summary>
     private bool BelongsToEpoch(string host, string port)
     {
         var isDescribed = (FindField("ip"), FindField("port")) == (host, port);

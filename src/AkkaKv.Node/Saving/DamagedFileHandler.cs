@@ -22,7 +22,10 @@ internal sealed class DamagedFileHandler(
 
     /// <summary>Moves the damaged data files aside if the shard can do without them.</summary>
     /// <param name="damage">A description of the damage in the data files.</param>
-    /// <param name="done">Called once, on any thread. Its argument is null if the damaged files were moved aside; otherwise it is a message that says why the node cannot start and what to do.</param>
+    /// <param name="done">
+    /// Called once, on any thread. Its argument is null if the damaged files were moved aside; otherwise it is a message that says why the node cannot start
+    /// and what to do.
+    /// </param>
     /// <param name="cancellation">Cancelled when the node is stopping.</param>
     public void MoveAside(string damage, Action<string?> done, CancellationToken cancellation)
     {

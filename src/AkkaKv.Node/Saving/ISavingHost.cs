@@ -16,7 +16,9 @@ internal interface ISavingHost
     /// <summary>Whether a client or the master waits for an fsync.</summary>
     bool AwaitsFsync { get; }
 
-    /// <summary>Whether the node is a member of its shard's write quorum. If so, the shard relies on the node to keep the writes that it has confirmed.</summary>
+    /// <summary>
+    /// Whether the node is a member of its shard's write quorum. If so, the shard relies on the node to keep the writes that it has confirmed.
+    /// </summary>
     bool HasQuorum { get; }
 
     /// <summary>The replication position to record in the append-only file; null if the shard does not use a quorum.</summary>

@@ -145,7 +145,9 @@ internal sealed class NodePersistence
     /// Keeps the RDB file, the append-only file and quorum.json, as they are on the disk now, in a new directory below <c>kept</c>, and logs where and why. The
     /// node's own files remain. Returns what went wrong, or null; after an error the caller must not destroy the data.
     /// </summary>
-    /// <param name="reason">Why the data files are being preserved. The log prints it after "because", for example "the node is about to load the data of ...".</param>
+    /// <param name="reason">
+    /// Why the data files are being preserved. The log prints it after "because", for example "the node is about to load the data of ...".
+    /// </param>
     /// <param name="keepsAppending">
     /// Whether commands that must not reach the preserved copy (deletions, for example) will be appended to the current append-only file. If so, its last
     /// incremental file is copied instead of hard-linked.
@@ -187,7 +189,10 @@ internal sealed class NodePersistence
         return SaveNow();
     }
 
-    /// <summary>Implements DEBUG RELOAD: saves the RDB file and loads it again, either replacing the current data or merging into it. Returns an error message, or null on success.</summary>
+    /// <summary>
+    /// Implements DEBUG RELOAD: saves the RDB file and loads it again, either replacing the current data or merging into it. Returns an error message, or null
+    /// on success.
+    /// </summary>
     public string? Reload(ReloadOptions options)
     {
         if (Running is not null)
@@ -209,7 +214,9 @@ internal sealed class NodePersistence
         return RdbReload.Run(load, Engine, options);
     }
 
-    /// <summary>Creates an empty store to load data into. It has the engine's encoding limits, and new keys in it get the current time as their last access.</summary>
+    /// <summary>
+    /// Creates an empty store to load data into. It has the engine's encoding limits, and new keys in it get the current time as their last access.
+    /// </summary>
     public Store NewStore()
     {
         var store = new Store(Engine.Store.DatabaseCount, Engine.Store.HashSeed) { NewEntryClock = KeyUse.NewClock, Grouping = Engine.Store.Grouping };
@@ -217,7 +224,10 @@ internal sealed class NodePersistence
         return store;
     }
 
-    /// <summary>Called after all data were flushed. Cancels a running save and, if <c>save</c> rules are set, saves at once. Otherwise the running save or the old RDB file would bring the flushed data back.</summary>
+    /// <summary>
+    /// Called after all data were flushed. Cancels a running save and, if <c>save</c> rules are set, saves at once. Otherwise the running save or the old RDB
+    /// file would bring the flushed data back.
+    /// </summary>
     public void DataSetFlushed()
     {
         Running?.Cancel();
@@ -346,7 +356,8 @@ internal sealed class NodePersistence
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // A failed foreground save only returns its error to the client. Writes are refused only after a failed background save, whose error no client sees.
+            // A failed foreground save only returns its error to the client. Writes are refused only after a failed background save, whose error no client
+            // sees.
             _file.Discard();
             _log.Error("Saving to {0} failed: {1}", _file.FilePath, e.Message);
             return e.Message;
@@ -354,7 +365,10 @@ internal sealed class NodePersistence
     }
 
     /// <param name="snapshot">The snapshot of the store to write to the RDB file.</param>
-    /// <param name="isInCommand">Whether the save happens in the middle of a command. That command is not in the replication stream yet, so the saved data correspond to no replication offset.</param>
+    /// <param name="isInCommand">
+    /// Whether the save happens in the middle of a command. That command is not in the replication stream yet, so the saved data correspond to no replication
+    /// offset.
+    /// </param>
     private SnapshotDump Dump(StoreSnapshot snapshot, bool isInCommand = false)
     {
         var preamble = new RdbPreamble(

@@ -28,7 +28,9 @@ internal sealed class RdbFileLoad : IDataLoad
     /// <param name="store">The empty store to load into.</param>
     /// <param name="use">Converts the file's LRU or LFU data into access clocks.</param>
     /// <param name="verifyChecksum">Whether a wrong checksum is an error.</param>
-    /// <param name="dropExpired">Whether to skip expired keys, as a master does. Expired keys are still loaded if the file records a replication id and offset.</param>
+    /// <param name="dropExpired">
+    /// Whether to skip expired keys, as a master does. Expired keys are still loaded if the file records a replication id and offset.
+    /// </param>
     public RdbFileLoad(Machine machine, RdbFile file, Store store, IAccessClockConverter use, bool verifyChecksum, bool dropExpired)
     {
         (_disk, _path, _startedAtMs) = (machine.Disk, file.FilePath, machine.Clock.UnixMs());

@@ -32,7 +32,10 @@ internal static class RdbReload
         return null;
     }
 
-    /// <summary>Copies the keys that are in memory but not in the RDB file into the newly loaded data set. Returns false if a key is in both and DEBUG RELOAD was not given MERGE.</summary>
+    /// <summary>
+    /// Copies the keys that are in memory but not in the RDB file into the newly loaded data set. Returns false if a key is in both and DEBUG RELOAD was not
+    /// given MERGE.
+    /// </summary>
     private static bool TryKeepData(Store present, Store loaded, bool merges)
     {
         for (var i = 0; i < loaded.DatabaseCount; i++)

@@ -45,7 +45,10 @@ internal static class ShardCompletenessCheck
         return whole > memberCount / 2;
     }
 
-    /// <summary>Whether an INFO reply comes from a serving master of the given shard. The member list is not checked, because the shard may have replaced this node and every member that this node knew.</summary>
+    /// <summary>
+    /// Whether an INFO reply comes from a serving master of the given shard. The member list is not checked, because the shard may have replaced this node and
+    /// every member that this node knew.
+    /// </summary>
     public static bool IsServedBy(OwnShardIdentity shard, string answer)
     {
         var lines = answer.Split("\r\n");

@@ -3,7 +3,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>Repeatedly queries the other quorum members and the current master for their replication state, until the answers prove that those nodes have every acknowledged write (<see cref="ShardCompletenessCheck"/>) or a timeout expires.</summary>
+/// <summary>
+/// Repeatedly queries the other quorum members and the current master for their replication state, until the answers prove that those nodes have every
+/// acknowledged write (<see cref="ShardCompletenessCheck"/>) or a timeout expires.
+/// </summary>
 /// <param name="machine">The node's clock, timers and network.</param>
 /// <param name="own">This node's name and the members of its shard's quorum.</param>
 /// <param name="shard">Returns the current facts about the shard, on any thread.</param>
@@ -13,7 +16,9 @@ namespace AkkaKv.Node.Saving;
 internal sealed class ShardCompletenessProbe(
     Machine machine, QuorumReport own, Func<OwnShardIdentity> shard, MemberInfoClient others, Action<bool> done, CancellationToken cancellation)
 {
-    /// <summary>How long to keep querying the other quorum members. They may not answer at first, because they may be starting at the same time as this node.</summary>
+    /// <summary>
+    /// How long to keep querying the other quorum members. They may not answer at first, because they may be starting at the same time as this node.
+    /// </summary>
     private static readonly TimeSpan WaitTimeMax = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(250);

@@ -17,7 +17,9 @@ internal sealed class SnapshotBeforeFlush(Machine machine, ILog log)
 
     private long _keptAtMs = machine.Clock.MonotonicMs;
 
-    /// <summary>Preserves the RDB file before a flush by creating a hard link to it named before-flush-…. A failure is logged and does not stop the flush.</summary>
+    /// <summary>
+    /// Preserves the RDB file before a flush by creating a hard link to it named before-flush-…. A failure is logged and does not stop the flush.
+    /// </summary>
     public void Keep(string rdbPath)
     {
         var disk = machine.Disk;

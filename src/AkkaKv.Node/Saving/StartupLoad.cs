@@ -123,7 +123,9 @@ internal sealed class StartupLoad(
         return null;
     }
 
-    /// <summary>Registers a callback that runs inside the keyspace actor once the data files have finished loading. It receives the error, or null on success.</summary>
+    /// <summary>
+    /// Registers a callback that runs inside the keyspace actor once the data files have finished loading. It receives the error, or null on success.
+    /// </summary>
     public void Await(Action<Exception?> answer)
     {
         if (_hasEnded)
@@ -139,7 +141,9 @@ internal sealed class StartupLoad(
     /// <summary>Cancels the load because the node is stopping. <see cref="Facts"/> becomes null when the files are released.</summary>
     public void Abandon() => _abandoned.Cancel();
 
-    /// <summary>Returns the node's cluster id, shard name and master address. Any thread may call it, because it only reads references to immutable values.</summary>
+    /// <summary>
+    /// Returns the node's cluster id, shard name and master address. Any thread may call it, because it only reads references to immutable values.
+    /// </summary>
     private OwnShardIdentity DescribeShard() =>
         new(replication.ClusterId, settings.Replication.MasterName,
             replication.Upstream is { } master ? new HostPort(master.Host, master.Port).ToString() : null);

@@ -7,7 +7,10 @@ namespace AkkaKv.Node.Secrets;
 /// </summary>
 public sealed class FileWatch : IDisposable
 {
-    /// <summary>File contents that could not be applied are tried again after this many polls, because the cause may be temporary, such as a certificate that is not valid yet.</summary>
+    /// <summary>
+    /// File contents that could not be applied are tried again after this many polls, because the cause may be temporary, such as a certificate that is not
+    /// valid yet.
+    /// </summary>
     private const int PollsPerRetry = 5;
 
     private readonly string _what;

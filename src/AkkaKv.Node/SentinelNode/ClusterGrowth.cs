@@ -17,7 +17,10 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="log">The sentinel's log.</param>
 internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profile, WatchedMasters masters, ShardAssignerHost? assignments, ILog log)
 {
-    /// <summary>How long a sentinel waits for the master of a newly seen shard when only its replicas have reported. The wait gives the master time to report, and lets every sentinel see the same replicas.</summary>
+    /// <summary>
+    /// How long a sentinel waits for the master of a newly seen shard when only its replicas have reported. The wait gives the master time to report, and lets
+    /// every sentinel see the same replicas.
+    /// </summary>
     private const long MasterlessMaxMs = 5_000;
 
     private readonly Dictionary<(string Host, int Port), string> _newcomers = [];
@@ -31,7 +34,11 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
     /// <summary>Whether this sentinel knows the given master name as the name of a shard.</summary>
     public bool HasShard(string masterName) => _joined.Contains(masterName) || _declared.Contains(masterName);
 
-    /// <summary>Handles a node's announcement of its shard. A restarted sentinel may watch masters without knowing that they are shards; this returns the masters that it now recognises as shards. They are the master that the node names and, if shards are not declared in the configuration, the masters of shards that the sentinels created. Such a shard may have been removed meanwhile, and would otherwise be watched forever.</summary>
+    /// <summary>
+    /// Handles a node's announcement of its shard. A restarted sentinel may watch masters without knowing that they are shards; this returns the masters that
+    /// it now recognises as shards. They are the master that the node names and, if shards are not declared in the configuration, the masters of shards that
+    /// the sentinels created. Such a shard may have been removed meanwhile, and would otherwise be watched forever.
+    /// </summary>
     public IReadOnlyList<MasterSummary> Hear(NodeAnnouncement announcement, ClusterView view)
     {
         var name = announcement.MasterName;
@@ -111,7 +118,10 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
         return _sharing.Explain(view, now);
     }
 
-    /// <summary>Whether a watched master belongs to a shard that the sentinels created, as opposed to being added by an operator. A shard that has never had slots is not in the slot map, so it is recognised by its generated name and its nodes.</summary>
+    /// <summary>
+    /// Whether a watched master belongs to a shard that the sentinels created, as opposed to being added by an operator. A shard that has never had slots is
+    /// not in the slot map, so it is recognised by its generated name and its nodes.
+    /// </summary>
     private static bool WasCreatedBySentinels(MasterSummary master, NodeAnnouncement announcement, ClusterView view)
     {
         var node = new HostPort(announcement.Host, announcement.Port);
@@ -125,7 +135,11 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
         _sharing.Except = profile.Options.BalanceExcept.Split(' ', StringSplitOptions.RemoveEmptyEntries);
     }
 
-    /// <summary>Handles a replica's report about a shard that owns slots but has no known master. This can happen after the sentinels have lost their state, when the replicas follow a dead master or each other. The sentinel then watches one of the followed nodes as the master, so that a failover can replace it. All sentinels pick the one with the smallest address.</summary>
+    /// <summary>
+    /// Handles a replica's report about a shard that owns slots but has no known master. This can happen after the sentinels have lost their state, when the
+    /// replicas follow a dead master or each other. The sentinel then watches one of the followed nodes as the master, so that a failover can replace it. All
+    /// sentinels pick the one with the smallest address.
+    /// </summary>
     private void HearReplica(DataNodeStatus status, ClusterView view, long now)
     {
         if (!_newcomers.TryGetValue((status.Host, status.Port), out var name) || status.MasterHost.Length == 0)

@@ -8,7 +8,10 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>A sentinel's RESP connection to a data node. Each command has a tag, which is passed to the monitor with its reply.</summary>
 internal sealed class InstanceConnection : TcpConnection
 {
-    /// <summary>The most bytes of unparsed input that a sentinel buffers from a data node. No valid reply comes close, so a peer that exceeds the limit is not a data node.</summary>
+    /// <summary>
+    /// The most bytes of unparsed input that a sentinel buffers from a data node. No valid reply comes close, so a peer that exceeds the limit is not a data
+    /// node.
+    /// </summary>
     private const int UnreadMax = 4 * 1024 * 1024;
 
     private readonly int _link;

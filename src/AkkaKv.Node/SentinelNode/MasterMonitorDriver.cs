@@ -5,7 +5,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Feeds inputs to a <see cref="MasterMonitor"/> and performs the resulting effects in order. When the monitor asks for its state to be saved, later effects wait until the sentinel has written that state to disk.</summary>
+/// <summary>
+/// Feeds inputs to a <see cref="MasterMonitor"/> and performs the resulting effects in order. When the monitor asks for its state to be saved, later effects
+/// wait until the sentinel has written that state to disk.
+/// </summary>
 /// <param name="monitor">The state machine that monitors one master.</param>
 /// <param name="links">The monitor's connections to data nodes.</param>
 /// <param name="sentinel">The sentinel's mailbox, which saves the monitor's state and carries messages to peers, nodes and clients.</param>
@@ -15,7 +18,10 @@ namespace AkkaKv.Node.SentinelNode;
 internal sealed class MasterMonitorDriver(
     MasterMonitor monitor, MonitorLinks links, IMailbox sentinel, Func<long> slotMap, IActorWorkScheduler turns, IClock clock)
 {
-    /// <summary>How long all effects of a master's monitor wait for the sentinel's state to be saved. After this time, effects that reveal no unsaved state are performed anyway, because a full disk must not make a master look dead or end its lease.</summary>
+    /// <summary>
+    /// How long all effects of a master's monitor wait for the sentinel's state to be saved. After this time, effects that reveal no unsaved state are
+    /// performed anyway, because a full disk must not make a master look dead or end its lease.
+    /// </summary>
     private const long DiskWaitMaxMs = 100;
 
     private readonly SentinelOutbox _outbox = new();
@@ -72,7 +78,10 @@ internal sealed class MasterMonitorDriver(
         Perform();
     }
 
-    /// <summary>Handles a failure to save the sentinel's state. A client whose command changed the state gets an error now, instead of waiting while the disk is full. Replies that would reveal an unsaved vote stay queued.</summary>
+    /// <summary>
+    /// Handles a failure to save the sentinel's state. A client whose command changed the state gets an error now, instead of waiting while the disk is full.
+    /// Replies that would reveal an unsaved vote stay queued.
+    /// </summary>
     public void OnNotPersisted(StateNotPersisted failed)
     {
         if (_awaitedTicket == 0)
@@ -133,7 +142,10 @@ internal sealed class MasterMonitorDriver(
         }
     }
 
-    /// <summary>Whether an effect of the master's monitor may be performed before the sentinel's state is saved. That is safe if the effect reveals no decision that a restart could lose.</summary>
+    /// <summary>
+    /// Whether an effect of the master's monitor may be performed before the sentinel's state is saved. That is safe if the effect reveals no decision that a
+    /// restart could lose.
+    /// </summary>
     private bool IsSafeBeforeSave(object effect) => effect switch
     {
         OpenLink or CloseLink => true,
@@ -143,7 +155,10 @@ internal sealed class MasterMonitorDriver(
         _ => false,
     };
 
-    /// <summary>Whether a lease grant only renews the previous one, for the same master process and epoch. Each epoch may be granted only once, so a grant for a new epoch must be saved before it is sent, even to the current lease holder.</summary>
+    /// <summary>
+    /// Whether a lease grant only renews the previous one, for the same master process and epoch. Each epoch may be granted only once, so a grant for a new
+    /// epoch must be saved before it is sent, even to the current lease holder.
+    /// </summary>
     private bool IsRenewal(LeaseGrant grant) =>
         _lastGrant is { } last && (grant.RunId, grant.Epoch, grant.IsEstablished) == (last.RunId, last.Epoch, last.IsEstablished);
 
@@ -187,7 +202,10 @@ internal sealed class MasterMonitorDriver(
         }
     }
 
-    /// <summary>Removes all queued requests to save the monitor's state and returns the newest, since one write of the newest state covers them all. Effects queued between those requests then run after a newer state is durable, which is no different from a network delay.</summary>
+    /// <summary>
+    /// Removes all queued requests to save the monitor's state and returns the newest, since one write of the newest state covers them all. Effects queued
+    /// between those requests then run after a newer state is durable, which is no different from a network delay.
+    /// </summary>
     private PersistMasterState TakeNewest(PersistMasterState newest)
     {
         for (var count = _todo.Count; count > 0; count--)

@@ -14,7 +14,10 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="ownNode">This node's actor, which forwards messages to the other nodes.</param>
 internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers peers, SentinelShards? shards, IMailbox ownNode)
 {
-    /// <summary>Handles a node's announcement, and replies with the current master addresses in case the node missed a failover. In a sharded cluster the node is only told the master of its own shard.</summary>
+    /// <summary>
+    /// Handles a node's announcement, and replies with the current master addresses in case the node missed a failover. In a sharded cluster the node is only
+    /// told the master of its own shard.
+    /// </summary>
     public void OnAnnouncement(NodeAnnouncement announcement, HostPort node, IMailbox sender)
     {
         shards?.Hear(announcement, node, sender);

@@ -108,7 +108,10 @@ internal sealed class SentinelClients(
         CloseIfComplete(answer.Ticket, ticket);
     }
 
-    /// <summary>Fails the client requests that wait for a master's monitor actor that has stopped. A crashed monitor is replaced, but the requests are not retried, because one of them may have caused the crash.</summary>
+    /// <summary>
+    /// Fails the client requests that wait for a master's monitor actor that has stopped. A crashed monitor is replaced, but the requests are not retried,
+    /// because one of them may have caused the crash.
+    /// </summary>
     public void OnMonitorGone(IMailbox monitor)
     {
         var error = masters.Replace(monitor) ? MonitorFailed : "-ERR No such master with that name\r\n"u8;
@@ -349,7 +352,9 @@ internal sealed class SentinelClients(
 
     private sealed record PendingMonitorRequest(ConnectedClient Client, SentinelRoute Route)
     {
-        /// <summary>The monitors to which the client's request was sent, each with the name of its master. A master's monitor may have been replaced since.</summary>
+        /// <summary>
+        /// The monitors to which the client's request was sent, each with the name of its master. A master's monitor may have been replaced since.
+        /// </summary>
         public Dictionary<IMailbox, string> Asked { get; } = [];
 
         public Dictionary<string, byte[]> Answers { get; } = new(StringComparer.Ordinal);

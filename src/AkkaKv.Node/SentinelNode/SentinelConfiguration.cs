@@ -8,7 +8,10 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>Converts a node's settings into the inputs of the sentinel core.</summary>
 internal static class SentinelConfiguration
 {
-    /// <summary>The ids of the sentinels configured as voters, or only this sentinel if none are configured. Null if every sentinel that watches the same master may vote.</summary>
+    /// <summary>
+    /// The ids of the sentinels configured as voters, or only this sentinel if none are configured. Null if every sentinel that watches the same master may
+    /// vote.
+    /// </summary>
     public static DeclaredVoters? Voters(NodeSettings settings) => settings.FindsVoters ? null
         : settings.Sentinel.Voters.Count == 0 ? DeclaredVoters.Of(SentinelIds.Of(settings.Cluster.Name, settings.Name))
         : DeclaredVoters.Of(
@@ -71,7 +74,9 @@ internal static class SentinelConfiguration
         };
     }
 
-    /// <summary>Converts a watched master's configuration into the sentinel's settings for that master. <see cref="ConfiguredLogin"/> adds the password separately.</summary>
+    /// <summary>
+    /// Converts a watched master's configuration into the sentinel's settings for that master. <see cref="ConfiguredLogin"/> adds the password separately.
+    /// </summary>
     public static MasterSettings Master(WatchedMasterSettings master) => new()
     {
         Name = master.Name,

@@ -4,7 +4,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Forwards each master's lease messages to this sentinel's monitor for that master. Messages from masters that this sentinel does not watch are answered directly.</summary>
+/// <summary>
+/// Forwards each master's lease messages to this sentinel's monitor for that master. Messages from masters that this sentinel does not watch are answered
+/// directly.
+/// </summary>
 internal sealed class SentinelLeases(SentinelProfile profile, WatchedMasters masters, bool hasShards, IClock clock)
 {
     private readonly UnwatchedLeaseGrantor? _unwatched = profile.Voters is { } voters ? new UnwatchedLeaseGrantor(profile.MyId, voters) : null;
@@ -28,6 +31,9 @@ internal sealed class SentinelLeases(SentinelProfile profile, WatchedMasters mas
         }
     }
 
-    /// <summary>Whether a lease request comes from a new shard that this sentinel is about to watch. The answer is left to that shard's monitor, because only it can confirm to the master that its quorum has never acknowledged a write.</summary>
+    /// <summary>
+    /// Whether a lease request comes from a new shard that this sentinel is about to watch. The answer is left to that shard's monitor, because only it can
+    /// confirm to the master that its quorum has never acknowledged a write.
+    /// </summary>
     private bool IsOfNewShard(LeaseMessage message) => hasShards && message is LeaseRequest { Epoch: > 0 };
 }

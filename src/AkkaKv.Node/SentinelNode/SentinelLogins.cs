@@ -31,7 +31,10 @@ internal sealed class SentinelLogins(NodeSettings settings)
             : new Credentials("", settings.Sentinel.Password.Value);
     }
 
-    /// <summary>The configured value for the <c>sentinel-pass</c> option. It is empty if the password comes from a secret file, because options are saved in the sentinel's state file.</summary>
+    /// <summary>
+    /// The configured value for the <c>sentinel-pass</c> option. It is empty if the password comes from a secret file, because options are saved in the
+    /// sentinel's state file.
+    /// </summary>
     public string PeerOption => settings.IsFromFile(settings.Sentinel.PeerPassword) ? "" : settings.Sentinel.PeerPassword.Current;
 
     /// <summary>Returns the sentinel's state with outdated passwords replaced by the configured passwords.</summary>

@@ -4,13 +4,18 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Sent by the monitor of a master to have the sentinel save the monitor's state. Answered with <see cref="StatePersisted"/> once the state is on disk.</summary>
+/// <summary>
+/// Sent by the monitor of a master to have the sentinel save the monitor's state. Answered with <see cref="StatePersisted"/> once the state is on disk.
+/// </summary>
 internal sealed record PersistState(MasterState State, long Ticket);
 
 /// <summary>Tells a sentinel's master monitor that the state it submitted with the given ticket number, and all earlier states, are safely on disk.</summary>
 internal sealed record StatePersisted(long Ticket);
 
-/// <summary>Tells a master's monitor that the sentinel failed to save the monitor's state and will retry. Clients that are waiting for a change to be saved get an error.</summary>
+/// <summary>
+/// Tells a master's monitor that the sentinel failed to save the monitor's state and will retry. Clients that are waiting for a change to be saved get an
+/// error.
+/// </summary>
 internal sealed record StateNotPersisted(string Problem);
 
 /// <summary>A client's SENTINEL command, passed to the monitor of the master that it concerns. Answered with <see cref="CommandAnswered"/>.</summary>

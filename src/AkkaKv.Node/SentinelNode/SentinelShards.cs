@@ -19,7 +19,10 @@ internal sealed class SentinelShards
     private readonly IActorWorkScheduler _turns;
     private readonly IClock _clock;
 
-    /// <summary>Creates the components of a sentinel that manage shards. The component that assigns nodes to shards is created only if the settings do not declare the shards.</summary>
+    /// <summary>
+    /// Creates the components of a sentinel that manage shards. The component that assigns nodes to shards is created only if the settings do not declare the
+    /// shards.
+    /// </summary>
     public SentinelShards(NodeSettings settings, SentinelProfile profile, WatchedMasters masters, SentinelSlots slots, IClusterLinks links,
         IActorWorkScheduler turns, IClock clock, ILog log)
     {

@@ -207,7 +207,10 @@ internal sealed class SentinelSlots(
         }
     }
 
-    /// <summary>Warms up the JIT with a dry run of the slot map change that completes a slot move. Client requests are paused during the real change, so it must be fast.</summary>
+    /// <summary>
+    /// Warms up the JIT with a dry run of the slot map change that completes a slot move. Client requests are paused during the real change, so it must be
+    /// fast.
+    /// </summary>
     private static void WarmUp(SlotMap map)
     {
         if (map.Moves is [var move, ..])

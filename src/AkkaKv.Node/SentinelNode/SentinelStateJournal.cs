@@ -62,7 +62,10 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         });
     }
 
-    /// <summary>Waits for the running write of the sentinel's state file, if any, and reports its changes as durable. Returns null on success. On failure it returns the error text; the changes stay pending, and the sentinel sends no votes.</summary>
+    /// <summary>
+    /// Waits for the running write of the sentinel's state file, if any, and reports its changes as durable. Returns null on success. On failure it returns the
+    /// error text; the changes stay pending, and the sentinel sends no votes.
+    /// </summary>
     public string? EndWrite()
     {
         if (_running is not { } write)
@@ -100,7 +103,9 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         return null;
     }
 
-    /// <summary>Writes the sentinel's state file and waits until it is durable. Used for operator commands whose reply must say whether saving succeeded.</summary>
+    /// <summary>
+    /// Writes the sentinel's state file and waits until it is durable. Used for operator commands whose reply must say whether saving succeeded.
+    /// </summary>
     public string? Write()
     {
         EndWrite();

@@ -5,7 +5,9 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>Builds the part of a sentinel's status that is not about masters: its identity, the voters and the spare nodes. It is only shown to operators.</summary>
+/// <summary>
+/// Builds the part of a sentinel's status that is not about masters: its identity, the voters and the spare nodes. It is only shown to operators.
+/// </summary>
 internal sealed class SentinelViewBuilder(NodeSettings settings, SentinelProfile profile, SentinelShards? shards)
 {
     private readonly Dictionary<string, NodeAnnouncement> _voters = new(StringComparer.Ordinal);
@@ -29,7 +31,10 @@ internal sealed class SentinelViewBuilder(NodeSettings settings, SentinelProfile
         IsBalancePaused = profile.Options.Balance == false,
     };
 
-    /// <summary>Describes a voting sentinel for operators. If its process is also a data node, the address is left empty, because that process announces its data port and not its sentinel port.</summary>
+    /// <summary>
+    /// Describes a voting sentinel for operators. If its process is also a data node, the address is left empty, because that process announces its data port
+    /// and not its sentinel port.
+    /// </summary>
     private ProcessOutlook DescribeVoter(string name)
     {
         var id = name == settings.Name ? profile.MyId : SentinelIds.Is(name) ? name : SentinelIds.Of(settings.Cluster.Name, name);

@@ -107,7 +107,8 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     /// <param name="news">The message for the monitors.</param>
     public void TellAbout(HostPort node, HostPort? master, SentinelInput news)
     {
-        // If the node's shard is known, send the message only to that shard's monitor. The node's master may have moved to another shard, whose monitor would mistake the node for one of its replicas.
+        // If the node's shard is known, send the message only to that shard's monitor. The node's master may have moved to another shard, whose monitor would
+        // mistake the node for one of its replicas.
         if (_shardNames.GetValueOrDefault(node) is { Length: > 0 } shardName)
         {
             Find(shardName)?.Post(news);
@@ -132,7 +133,9 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     /// <summary>Records a data node's shard, and notifies the monitors of other shards that it is no longer their replica or master.</summary>
     /// <param name="node">The data node's address.</param>
     /// <param name="masterName">The node's shard; empty if it has none.</param>
-    /// <param name="view">Provides the slot map. A shard that owns no hash slots and is not due to receive any needs no new master, because it is about to be removed.</param>
+    /// <param name="view">
+    /// Provides the slot map. A shard that owns no hash slots and is not due to receive any needs no new master, because it is about to be removed.
+    /// </param>
     public void RecordShard(HostPort node, string masterName, ClusterView view)
     {
         _shardNames[node] = masterName;
@@ -197,7 +200,10 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         return true;
     }
 
-    /// <summary>The names of the watched masters that have the given data node as their master or as a replica. The lookup is indexed, because every node reports every second and a scan each time would be quadratic.</summary>
+    /// <summary>
+    /// The names of the watched masters that have the given data node as their master or as a replica. The lookup is indexed, because every node reports every
+    /// second and a scan each time would be quadratic.
+    /// </summary>
     private IEnumerable<string> NamesAt(HostPort node) => (_namesByNode ??= _entries
         .SelectMany(entry => entry.Value.Summary.ReplicaAddresses.Addresses.Union([entry.Value.Summary.NodeAddress]),
             (entry, address) => (Address: address, Name: entry.Key))

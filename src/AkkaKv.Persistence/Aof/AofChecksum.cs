@@ -9,7 +9,11 @@ namespace AkkaKv.Persistence.Aof;
 /// The line <c>#SUM3:LENGTH:CRC:CHECK</c> in front of each block of an increment, and of a manifest. Redis skips it like any line that begins with #. LENGTH is
 /// decimal and counts the bytes after the line, CRC is their CRC-32C, and CHECK is the CRC-32C of the line's offset in the file, LENGTH and CRC.
 /// </summary>
-/// <remarks>The checksum line precedes its block so that a reader can tell an interrupted write (a valid line, then too few bytes) from commands appended by Redis or an older release (no line). The line's CHECK field keeps a damaged LENGTH field from looking like an interrupted write, and detects blocks that have moved within the file.</remarks>
+/// <remarks>
+/// The checksum line precedes its block so that a reader can tell an interrupted write (a valid line, then too few bytes) from commands appended by Redis or an
+/// older release (no line). The line's CHECK field keeps a damaged LENGTH field from looking like an interrupted write, and detects blocks that have moved
+/// within the file.
+/// </remarks>
 /// <param name="Length">The length of the block, in bytes.</param>
 /// <param name="Crc">The CRC-32C of the block.</param>
 public readonly record struct AofChecksum(long Length, uint Crc)
@@ -43,7 +47,10 @@ public readonly record struct AofChecksum(long Length, uint Crc)
         return line.SequenceEqual(expected[..checksum.Write(expected, offset)]);
     }
 
-    /// <summary>Returns this checksum updated with further bytes of the same append-only file block. Start from the struct's default value, which is the checksum of an empty block.</summary>
+    /// <summary>
+    /// Returns this checksum updated with further bytes of the same append-only file block. Start from the struct's default value, which is the checksum of an
+    /// empty block.
+    /// </summary>
     public AofChecksum With(ReadOnlySpan<byte> bytes)
     {
         var (crc, length) = (~Crc, Length + bytes.Length);

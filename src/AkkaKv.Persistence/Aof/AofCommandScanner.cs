@@ -80,10 +80,13 @@ public static class AofCommandScanner
     /// Whether an incomplete item at the end of a file looks like an interrupted write. It does not if another command begins after it: then a length in the
     /// middle of the file is damaged, and truncating there would lose intact commands.
     /// </summary>
-    /// <param name="rest">The bytes of the append-only file from the start of the incomplete command or annotation. They need not extend to the end of the file.</param>
+    /// <param name="rest">
+    /// The bytes of the append-only file from the start of the incomplete command or annotation. They need not extend to the end of the file.
+    /// </param>
     public static bool LooksTorn(ReadOnlySpan<byte> rest)
     {
-        // Look for the start of another command after the incomplete one. The incomplete command's own header cannot match, because the search requires a preceding CRLF.
+        // Look for the start of another command after the incomplete one. The incomplete command's own header cannot match, because the search requires a
+        // preceding CRLF.
         for (var at = rest.IndexOf("\r\n*"u8); at >= 0;)
         {
             rest = rest[(at + 2)..];

@@ -105,7 +105,11 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    /// <summary>Starts a new increment file of the append-only file, to follow <paramref name="last"/>. On failure, the manifest's last increment stays the same. On a slow disk, this call may run after the caller's log was closed and a new base file was started. It then fails, because the old log's commands must not follow the new base file.</summary>
+    /// <summary>
+    /// Starts a new increment file of the append-only file, to follow <paramref name="last"/>. On failure, the manifest's last increment stays the same. On a
+    /// slow disk, this call may run after the caller's log was closed and a new base file was started. It then fails, because the old log's commands must not
+    /// follow the new base file.
+    /// </summary>
     /// <param name="last">The increment file that the caller has been appending to.</param>
     /// <exception cref="IOException">The disk is full or broken, or <paramref name="last"/> is no longer the manifest's last increment.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
@@ -136,10 +140,14 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    /// <summary>Deletes the temporary increment file that <see cref="BeginFresh"/> created, because the base file that it was to follow will not be written.</summary>
+    /// <summary>
+    /// Deletes the temporary increment file that <see cref="BeginFresh"/> created, because the base file that it was to follow will not be written.
+    /// </summary>
     public void DropFresh() => DurableFiles.TryDelete(disk, PathOf(Names.TemporaryIncrement));
 
-    /// <summary>Returns the new base file for a rewrite of the append-only file. When the caller commits the file, <see cref="Complete"/> adds it to the manifest.</summary>
+    /// <summary>
+    /// Returns the new base file for a rewrite of the append-only file. When the caller commits the file, <see cref="Complete"/> adds it to the manifest.
+    /// </summary>
     public RdbFile NextBase(AofRewriteKind kind) => new(
         disk,
         DirectoryPath,
@@ -267,7 +275,11 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         _manifest = next;
     }
 
-    /// <summary>Rolls back a failed change of the append-only file's manifest; the new manifest may already be on disk. The previous manifest is restored first, and only then are the files deleted that it does not list. If restoring fails, a restart would read the new manifest, which is also complete, so its files are kept until the next change replaces it.</summary>
+    /// <summary>
+    /// Rolls back a failed change of the append-only file's manifest; the new manifest may already be on disk. The previous manifest is restored first, and
+    /// only then are the files deleted that it does not list. If restoring fails, a restart would read the new manifest, which is also complete, so its files
+    /// are kept until the next change replaces it.
+    /// </summary>
     private void RollBack(AofManifest failed)
     {
         try

@@ -43,7 +43,9 @@ public readonly record struct AofPosition(string History, long Offset, int Datab
 
     /// <summary>Parses an annotation, including its line end. Returns false if it is not a replication position.</summary>
     /// <param name="line">The annotation line to parse.</param>
-    /// <param name="before">The replication position from the previous annotation line. It supplies the replication id and database if this line has only an offset.</param>
+    /// <param name="before">
+    /// The replication position from the previous annotation line. It supplies the replication id and database if this line has only an offset.
+    /// </param>
     /// <param name="position">The parsed replication position.</param>
     public static bool TryRead(ReadOnlySpan<byte> line, AofPosition? before, out AofPosition position)
     {

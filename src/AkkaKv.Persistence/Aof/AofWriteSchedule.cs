@@ -40,7 +40,9 @@ public sealed class AofWriteSchedule
     /// <summary>Whether fsyncs are suspended during a rewrite (<c>no-appendfsync-on-rewrite</c>).</summary>
     public bool IsFsyncSuspended { get; set; }
 
-    /// <summary>Whether a reply to a client or a confirmation to the master is waiting for the append-only file. If so, writes to the file are not delayed for batching.</summary>
+    /// <summary>
+    /// Whether a reply to a client or a confirmation to the master is waiting for the append-only file. If so, writes to the file are not delayed for batching.
+    /// </summary>
     public bool IsAwaited { get; set; }
 
     /// <summary>An fsync runs in the background; only one runs at a time.</summary>

@@ -20,7 +20,9 @@ public static class TornBlockDetector
     /// <summary>The polynomial of CRC-32C, with its bits reversed.</summary>
     private const uint Polynomial = 0x82F63B78;
 
-    /// <summary>Whether the checksummed block at the given offset is the last one in the append-only file and contains a disk sector that was never written.</summary>
+    /// <summary>
+    /// Whether the checksummed block at the given offset is the last one in the append-only file and contains a disk sector that was never written.
+    /// </summary>
     /// <param name="file">The increment file to examine.</param>
     /// <param name="offset">The file offset at which a checksum line should begin.</param>
     /// <exception cref="IOException">The disk reported an I/O error.</exception>
@@ -65,7 +67,10 @@ public static class TornBlockDetector
         return false;
     }
 
-    /// <summary>Whether a checksum line of the append-only file is incomplete because a disk sector was never written: either the sector in which the line begins, or the next one, in which it would end.</summary>
+    /// <summary>
+    /// Whether a checksum line of the append-only file is incomplete because a disk sector was never written: either the sector in which the line begins, or
+    /// the next one, in which it would end.
+    /// </summary>
     private static bool LacksLine(IDiskFile file, long offset, ReadOnlySpan<byte> start)
     {
         var present = start.IndexOf((byte)0);

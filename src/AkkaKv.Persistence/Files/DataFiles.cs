@@ -27,7 +27,10 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
 
     private string ManifestPath => Path.Combine(_appendDirectory, _names.Manifest);
 
-    /// <summary>Preserves the node's data files in a new directory, using hard links if the file system supports them. Returns that directory, or null if the node has no data files.</summary>
+    /// <summary>
+    /// Preserves the node's data files in a new directory, using hard links if the file system supports them. Returns that directory, or null if the node has
+    /// no data files.
+    /// </summary>
     /// <param name="reason">Why the data files are preserved; the text is stored with them.</param>
     /// <param name="now">The current time, after which the new directory is named.</param>
     /// <param name="keepsAppending">
@@ -49,7 +52,8 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
         var root = Path.Combine(nodeDirectory, KeptName);
         DurableFiles.CreateDirectory(disk, root);
 
-        // Delete the directory left by an interrupted attempt to preserve the data files. That is safe, because it holds only hard links to, or copies of, files that have not been overwritten since.
+        // Delete the directory left by an interrupted attempt to preserve the data files. That is safe, because it holds only hard links to, or copies of,
+        // files that have not been overwritten since.
         var unfinished = Path.Combine(root, "unfinished");
         if (disk.DirectoryExists(unfinished))
         {
@@ -85,14 +89,18 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
         return kept;
     }
 
-    /// <summary>Preserves the node's data files as <see cref="Keep"/> does, and then deletes the originals. The file quorum.json is not deleted, because it shows that the shard has used a quorum.</summary>
+    /// <summary>
+    /// Preserves the node's data files as <see cref="Keep"/> does, and then deletes the originals. The file quorum.json is not deleted, because it shows that
+    /// the shard has used a quorum.
+    /// </summary>
     /// <exception cref="IOException">The files could not be moved aside.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public string? MoveAside(string reason, DateTimeOffset now)
     {
         var kept = Keep(reason, now, keepsAppending: false);
 
-        // Delete the RDB file and the older single-file AOF before the AOF manifest, so that a node restarted after an interruption does not fall back on their older data.
+        // Delete the RDB file and the older single-file AOF before the AOF manifest, so that a node restarted after an interruption does not fall back on their
+        // older data.
         foreach (var path in new[] { rdbPath, Path.Combine(nodeDirectory, _names.Single), ManifestPath }.Where(disk.FileExists))
         {
             disk.Delete(path);

@@ -34,7 +34,8 @@ public static class DurableFiles
         }
         catch (IOException)
         {
-            // Write the file's contents again. After a failed fsync Linux marks the pages as clean, so the fsync at the next start would otherwise succeed without writing them.
+            // Write the file's contents again. After a failed fsync Linux marks the pages as clean, so the fsync at the next start would otherwise succeed
+            // without writing them.
             WriteAgain(file);
             throw;
         }
@@ -128,7 +129,8 @@ public static class DurableFiles
         }
         catch (UnauthorizedAccessException)
         {
-            // Skip the fsync of a directory that this OS user may traverse but not read. None of the user's processes can fsync that directory, so none can have completed a durable change in it.
+            // Skip the fsync of a directory that this OS user may traverse but not read. None of the user's processes can fsync that directory, so none can
+            // have completed a durable change in it.
         }
     }
 

@@ -55,7 +55,10 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
         _unsynced = 0;
     }
 
-    /// <summary>Raises the version in the header of the completed RDB file to <see cref="RdbWriter.NewestFormatVersion"/>, when its values need that format. Older servers then refuse the file before they load anything.</summary>
+    /// <summary>
+    /// Raises the version in the header of the completed RDB file to <see cref="RdbWriter.NewestFormatVersion"/>, when its values need that format. Older
+    /// servers then refuse the file before they load anything.
+    /// </summary>
     /// <exception cref="IOException">The disk reported an I/O error.</exception>
     public void RaiseVersion()
     {

@@ -32,7 +32,10 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
         _worker.Wake();
     }
 
-    /// <summary>Queues the next chunk of the RDB file for writing, and takes ownership of the buffer. Returns false if the queue is now full; the caller must then wait for the callback that reports free room.</summary>
+    /// <summary>
+    /// Queues the next chunk of the RDB file for writing, and takes ownership of the buffer. Returns false if the queue is now full; the caller must then wait
+    /// for the callback that reports free room.
+    /// </summary>
     /// <param name="piece">The next bytes of the RDB.</param>
     /// <param name="isLast">Whether these are the final bytes of the RDB file.</param>
     /// <param name="needsNewestVersion">Whether the RDB's values need the newest format version; see <see cref="SnapshotDump.NeedsNewestVersion"/>.</param>

@@ -18,7 +18,10 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     /// <summary>The size in bytes at which a chunk of the RDB is ended, even if its time slice is not used up.</summary>
     private const int PieceBytesMax = 1024 * 1024;
 
-    /// <summary>How often the time limit is checked: after this many bytes while writing the RDB, and after <c>StepsPerClockCheck</c> steps while cleaning up an abandoned snapshot.</summary>
+    /// <summary>
+    /// How often the time limit is checked: after this many bytes while writing the RDB, and after <c>StepsPerClockCheck</c> steps while cleaning up an
+    /// abandoned snapshot.
+    /// </summary>
     private const int BytesPerClockCheck = 8 * 1024;
     private const int StepsPerClockCheck = 256;
 
@@ -40,7 +43,9 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     /// <summary>The total number of keys in the snapshot.</summary>
     public long KeysTotal { get; } = snapshot.KeysTotal;
 
-    /// <summary>Produces the next chunk of the RDB. It stops at the maximum chunk size or, unless the caller may block the keyspace, after half a millisecond.</summary>
+    /// <summary>
+    /// Produces the next chunk of the RDB. It stops at the maximum chunk size or, unless the caller may block the keyspace, after half a millisecond.
+    /// </summary>
     public OutputBuffer WritePiece(bool isUrgent = false)
     {
         _dump ??= new StoreRdbWriter(snapshot, _output, preamble, format);

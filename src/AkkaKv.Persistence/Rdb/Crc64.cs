@@ -27,12 +27,16 @@ public static class Crc64
         return AppendByTable(crc, data);
     }
 
-    /// <summary>Updates the CRC of a block of <paramref name="length"/> bytes after its first bytes were overwritten. A CRC is linear, so the unchanged bytes need not be read again.</summary>
+    /// <summary>
+    /// Updates the CRC of a block of <paramref name="length"/> bytes after its first bytes were overwritten. A CRC is linear, so the unchanged bytes need not
+    /// be read again.
+    /// </summary>
     public static ulong ReplaceBeginning(ulong crc, long length, ReadOnlySpan<byte> before, ReadOnlySpan<byte> after)
     {
         var difference = Append(0, before) ^ Append(0, after);
 
-        // Each byte after the replaced ones multiplies the difference between the old and new CRC by x to the power of 8. Apply all those factors by repeated squaring.
+        // Each byte after the replaced ones multiplies the difference between the old and new CRC by x to the power of 8. Apply all those factors by repeated
+        // squaring.
         var factor = 1UL << (63 - 8);
         for (var following = length - before.Length; following > 0; following >>= 1, factor = Multiply(factor, factor))
         {

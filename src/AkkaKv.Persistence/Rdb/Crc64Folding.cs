@@ -10,7 +10,10 @@ namespace AkkaKv.Persistence.Rdb;
 /// be replaced by its remainder. So each block is multiplied by that remainder and added to the block D bits later, until one block is left that has the
 /// checksum of the whole.
 /// </summary>
-/// <remarks>The method is from Gopal et al., "Fast CRC Computation for Generic Polynomials Using PCLMULQDQ Instruction" (Intel, 2009). Bits are reflected: the lowest bit of a byte is the highest power of x. Multiplying two reflected numbers adds one power, so folding over a distance of D bits uses the exponent D - 1.</remarks>
+/// <remarks>
+/// The method is from Gopal et al., "Fast CRC Computation for Generic Polynomials Using PCLMULQDQ Instruction" (Intel, 2009). Bits are reflected: the lowest
+/// bit of a byte is the highest power of x. Multiplying two reflected numbers adds one power, so folding over a distance of D bits uses the exponent D - 1.
+/// </remarks>
 internal static class Crc64Folding
 {
     /// <summary>The input length from which CRC folding is faster than table lookups.</summary>
@@ -53,7 +56,10 @@ internal static class Crc64Folding
     private static Vector128<ulong> Fold(Vector128<ulong> block, Vector128<ulong> factors) =>
         Pclmulqdq.CarrylessMultiply(block, factors, 0x00) ^ Pclmulqdq.CarrylessMultiply(block, factors, 0x11);
 
-    /// <summary>Computes the two multipliers that fold a 128-bit CRC block forward by the given number of bits, one for each 64-bit half. The first half has 64 bits further to go.</summary>
+    /// <summary>
+    /// Computes the two multipliers that fold a 128-bit CRC block forward by the given number of bits, one for each 64-bit half. The first half has 64 bits
+    /// further to go.
+    /// </summary>
     private static Vector128<ulong> Factors(int distanceBits) => Vector128.Create(Power(distanceBits + 63), Power(distanceBits - 1));
 
     /// <summary>The remainder of x^exponent modulo the CRC polynomial, with its bits reflected.</summary>

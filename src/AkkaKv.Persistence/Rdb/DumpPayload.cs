@@ -19,7 +19,9 @@ public static class DumpPayload
     /// <summary>Creates the DUMP payload of a key's value.</summary>
     /// <param name="entry">The store entry whose value is dumped.</param>
     /// <param name="compress">Whether long strings are compressed.</param>
-    /// <param name="limits">The encoding limits that set the size from which a list element is stored in its own quicklist node; null for Redis's default.</param>
+    /// <param name="limits">
+    /// The encoding limits that set the size from which a list element is stored in its own quicklist node; null for Redis's default.
+    /// </param>
     public static ReadOnlyMemory<byte> Create(Entry entry, bool compress, EncodingLimits? limits = null)
     {
         var buffer = new ArrayBufferWriter<byte>();
@@ -97,7 +99,10 @@ public static class DumpPayload
             && (!verifyChecksum || BinaryPrimitives.ReadUInt64LittleEndian(footer[sizeof(ushort)..]) == Crc64.Append(0, payload[..^sizeof(ulong)]));
     }
 
-    /// <summary>Creates a key from a DUMP payload whose version and checksum were already verified. The key must not exist. Returns false, and adds nothing, if the value is corrupt, empty or of an unsupported type.</summary>
+    /// <summary>
+    /// Creates a key from a DUMP payload whose version and checksum were already verified. The key must not exist. Returns false, and adds nothing, if the
+    /// value is corrupt, empty or of an unsupported type.
+    /// </summary>
     public static bool TryLoad(ReadOnlySpan<byte> payload, Database database, ReadOnlySpan<byte> key)
     {
         var cursor = new RdbCursor(payload[..^FooterSize]);

@@ -9,6 +9,9 @@ public interface IAccessClockConverter
     /// <summary>Builds the RDB metadata of a key from its access clock and expiry.</summary>
     RdbKeyMetadata FactsOf(uint accessClock, long expireAtMs);
 
-    /// <summary>Converts a key's idle time or LFU counter from an RDB into the value that eviction keeps per key. Returns false if the saved data do not apply to the current <c>maxmemory-policy</c>.</summary>
+    /// <summary>
+    /// Converts a key's idle time or LFU counter from an RDB into the value that eviction keeps per key. Returns false if the saved data do not apply to the
+    /// current <c>maxmemory-policy</c>.
+    /// </summary>
     bool TryGetClock(in RdbKeyMetadata facts, out uint accessClock);
 }

@@ -62,7 +62,10 @@ public interface IRdbValueSink
     /// <summary>The whole sorted set as a listpack: member, score, member, score, … The sink must check the order.</summary>
     void OnScoredMembers(ReadOnlySpan<byte> listpack);
 
-    /// <summary>Begins a key that holds a stream. The next calls deliver its listpack nodes in id order, its metadata, and its consumer groups. Each group is followed by its pending entries, and then by each consumer with that consumer's own pending entries.</summary>
+    /// <summary>
+    /// Begins a key that holds a stream. The next calls deliver its listpack nodes in id order, its metadata, and its consumer groups. Each group is followed
+    /// by its pending entries, and then by each consumer with that consumer's own pending entries.
+    /// </summary>
     void BeginStream(ReadOnlySpan<byte> key, in RdbKeyMetadata facts);
 
     /// <summary>Receives a listpack node of the stream being read.</summary>
@@ -92,7 +95,10 @@ public interface IRdbValueSink
     /// <summary>Assigns one of the group's pending entries to the most recently read consumer.</summary>
     void OnStreamConsumerPending(RdbStreamId id);
 
-    /// <summary>Receives a pending entry of the consumer group that XNACK has released, so that it has no consumer. Such entries follow the consumers, in the order in which they were released.</summary>
+    /// <summary>
+    /// Receives a pending entry of the consumer group that XNACK has released, so that it has no consumer. Such entries follow the consumers, in the order in
+    /// which they were released.
+    /// </summary>
     void OnStreamNacked(RdbStreamId id);
 
     /// <summary>

@@ -6,7 +6,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Transfers the attributes of copied keys that clients can observe but that no Redis command can set on an existing key: the LRU or LFU value, the encoding, and when each of a stream's consumers was last seen.</summary>
+/// <summary>
+/// Transfers the attributes of copied keys that clients can observe but that no Redis command can set on an existing key: the LRU or LFU value, the encoding,
+/// and when each of a stream's consumers was last seen.
+/// </summary>
 /// <remarks>
 /// A batch travels as the argument of a PING behind the commands that make its keys, so a target that does not know the format only echoes it. It is not
 /// propagated: replicas have access clocks and encodings of their own. The format is <see cref="Signature"/>, then records of a kind byte and the key. A key's

@@ -40,7 +40,10 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
     /// <summary>How many commands were written.</summary>
     public long Count => _commands.Count;
 
-    /// <summary>Collects the written keys' attributes that no Redis command can set, such as access time and encoding. They are sent with the next <see cref="FlushStrings"/>.</summary>
+    /// <summary>
+    /// Collects the written keys' attributes that no Redis command can set, such as access time and encoding. They are sent with the next
+    /// <see cref="FlushStrings"/>.
+    /// </summary>
     internal KeyAttributes Attributes { get; } = new();
 
     ICommandWriter ICommandOutput.Commands => _commands;
@@ -100,7 +103,10 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
         }
     }
 
-    /// <summary>Writes the MSET for the strings batched by <see cref="Gather"/>, followed by the pending attributes (such as access time and encoding) of the keys written so far.</summary>
+    /// <summary>
+    /// Writes the MSET for the strings batched by <see cref="Gather"/>, followed by the pending attributes (such as access time and encoding) of the keys
+    /// written so far.
+    /// </summary>
     public void FlushStrings()
     {
         if (_stringCount > 0)

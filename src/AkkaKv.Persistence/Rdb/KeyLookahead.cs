@@ -2,8 +2,13 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Reads ahead in an RDB file and tells the consumer which keys come next, so that it can prefetch their memory. Inserting keys into a large hash table spends most of its time on cache misses.</summary>
-/// <remarks>The lookahead skips values without decoding them. It leaves unknown and damaged RDB records to the RDB reader, so correctness does not depend on it.</remarks>
+/// <summary>
+/// Reads ahead in an RDB file and tells the consumer which keys come next, so that it can prefetch their memory. Inserting keys into a large hash table spends
+/// most of its time on cache misses.
+/// </summary>
+/// <remarks>
+/// The lookahead skips values without decoding them. It leaves unknown and damaged RDB records to the RDB reader, so correctness does not depend on it.
+/// </remarks>
 internal sealed class KeyLookahead(IRdbSink sink)
 {
     /// <summary>The most RDB records to look ahead, so that the prefetched memory is still in the L1 cache when it is used.</summary>
@@ -65,7 +70,9 @@ internal sealed class KeyLookahead(IRdbSink sink)
         }
     }
 
-    /// <summary>Skips a string in an RDB file. <paramref name="text"/> receives its bytes, or is empty if the string is compressed or encoded as an integer.</summary>
+    /// <summary>
+    /// Skips a string in an RDB file. <paramref name="text"/> receives its bytes, or is empty if the string is compressed or encoded as an integer.
+    /// </summary>
     private static bool TryPassString(ref RdbCursor cursor, out ReadOnlySpan<byte> text)
     {
         text = default;

@@ -65,7 +65,8 @@ public static class Lzf
                 return false;
             }
 
-            // An LZF back-reference may overlap its own output: if the distance is shorter than the length, the bytes repeat. Copy in non-overlapping chunks, each twice as long as the one before.
+            // An LZF back-reference may overlap its own output: if the distance is shorter than the length, the bytes repeat. Copy in non-overlapping chunks,
+            // each twice as long as the one before.
             for (var end = written + length; written < end;)
             {
                 var count = Math.Min(end - written, written - from);

@@ -17,7 +17,9 @@ internal sealed class ModuleSkipper(RdbLimits limits)
     /// <summary>If set, collects the parts of the module's data instead of discarding them. Set it after beginning the module's data.</summary>
     public ModuleFields? Kept { get; set; }
 
-    /// <summary>Reads the header of a module's auxiliary data in an RDB: the module id, and the field that says whether the data were saved before or after the keys.</summary>
+    /// <summary>
+    /// Reads the header of a module's auxiliary data in an RDB: the module id, and the field that says whether the data were saved before or after the keys.
+    /// </summary>
     public bool TryBegin(ref RdbCursor cursor, out ulong id)
     {
         if (!cursor.TryNumber(out id) || !cursor.TryNumber(out var kind) || !cursor.TryNumber(out _))

@@ -32,7 +32,9 @@ internal sealed class ModuleValueReader(IModuleValueSink sink, ModuleOperations 
         return true;
     }
 
-    /// <summary>Reads one field of a module value in an RDB file, for any module. Outputs the field's kind, and either a number's raw bits or a string's bytes.</summary>
+    /// <summary>
+    /// Reads one field of a module value in an RDB file, for any module. Outputs the field's kind, and either a number's raw bits or a string's bytes.
+    /// </summary>
     public static bool TryField(ref RdbCursor cursor, StringReader strings, out ModuleFieldKind kind, out ulong bits, out ReadOnlySpan<byte> text)
     {
         bits = 0;

@@ -3,7 +3,10 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Reads RDB primitives, such as lengths and integers, from the bytes received so far. A method returns false if the input ends too early; <see cref="Needed"/> then gives the minimum number of bytes that a retry needs, counted from the start of the current RDB record.</summary>
+/// <summary>
+/// Reads RDB primitives, such as lengths and integers, from the bytes received so far. A method returns false if the input ends too early; <see cref="Needed"/>
+/// then gives the minimum number of bytes that a retry needs, counted from the start of the current RDB record.
+/// </summary>
 internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
 {
     private readonly ReadOnlySpan<byte> _bytes = bytes;
@@ -11,7 +14,9 @@ internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
     /// <summary>The number of bytes read since the start of the current RDB record.</summary>
     public int Position { get; private set; }
 
-    /// <summary>After a read has failed for lack of input, the minimum number of bytes that a retry needs, counted from the start of the current RDB record.</summary>
+    /// <summary>
+    /// After a read has failed for lack of input, the minimum number of bytes that a retry needs, counted from the start of the current RDB record.
+    /// </summary>
     public long Needed { get; private set; }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

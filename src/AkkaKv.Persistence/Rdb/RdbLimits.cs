@@ -2,7 +2,9 @@ namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>Limits for reading an RDB. They are checked against the declared length, before memory is allocated.</summary>
 /// <param name="StringLengthMax">Longest key or value, in bytes, after decompression (Redis: proto-max-bulk-len, 512 MB).</param>
-/// <param name="VerifyChecksum">Whether a wrong RDB checksum is an error (Redis: <c>rdbchecksum</c>). A checksum of zero means "not computed" and is always accepted.</param>
+/// <param name="VerifyChecksum">
+/// Whether a wrong RDB checksum is an error (Redis: <c>rdbchecksum</c>). A checksum of zero means "not computed" and is always accepted.
+/// </param>
 public sealed record RdbLimits(int StringLengthMax = 512 * 1024 * 1024, bool VerifyChecksum = true)
 {
     public static RdbLimits Default { get; } = new();

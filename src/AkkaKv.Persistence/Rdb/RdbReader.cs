@@ -65,13 +65,17 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     /// <summary>How many keys were left out because their collections are empty, which Redis's old versions could write.</summary>
     public long EmptyKeyCount => _values.EmptyCount;
 
-    /// <summary>Whether the RDB reader announces upcoming keys through <see cref="IRdbSink.OnKeyAhead"/>, which costs a second pass over the RDB's records.</summary>
+    /// <summary>
+    /// Whether the RDB reader announces upcoming keys through <see cref="IRdbSink.OnKeyAhead"/>, which costs a second pass over the RDB's records.
+    /// </summary>
     public bool LooksAhead { get; init; } = true;
 
     /// <summary>The format version in the RDB's header; 0 until the header is read.</summary>
     public int Version => _version;
 
-    /// <summary>Parses the next chunk of input and returns how many of its bytes belong to the RDB. That is all of them, unless the RDB ends inside the chunk.</summary>
+    /// <summary>
+    /// Parses the next chunk of input and returns how many of its bytes belong to the RDB. That is all of them, unless the RDB ends inside the chunk.
+    /// </summary>
     /// <exception cref="RdbFormatException">The bytes are damaged, or hold something that cannot be loaded.</exception>
     public int Feed(ReadOnlySpan<byte> bytes)
     {
@@ -293,7 +297,9 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         return true;
     }
 
-    /// <summary>Skips an RDB value if it is a suggestion dictionary created by FT.SUGADD. For any other type, returns false and leaves the read position unchanged.</summary>
+    /// <summary>
+    /// Skips an RDB value if it is a suggestion dictionary created by FT.SUGADD. For any other type, returns false and leaves the read position unchanged.
+    /// </summary>
     private bool TrySkipSuggestions(scoped ReadOnlySpan<byte> key, ref RdbCursor cursor)
     {
         var ahead = cursor;

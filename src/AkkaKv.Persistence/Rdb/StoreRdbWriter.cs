@@ -9,7 +9,8 @@ namespace AkkaKv.Persistence.Rdb;
 /// </summary>
 public sealed class StoreRdbWriter
 {
-    // The maximum number of snapshot iteration steps in one call that writes part of the RDB. Scanning empty hash table buckets takes time too, so a call must end even if it produces no output.
+    // The maximum number of snapshot iteration steps in one call that writes part of the RDB. Scanning empty hash table buckets takes time too, so a call must
+    // end even if it produces no output.
     private const int StepsPerSlice = 1024;
 
     private readonly StoreSnapshot _snapshot;
@@ -62,7 +63,10 @@ public sealed class StoreRdbWriter
     /// <summary>The number of RDB bytes written so far.</summary>
     public long Written => _writer.Written;
 
-    /// <summary>Writes the next portion of the RDB, and returns <see cref="IsFinished"/>. It stops when at least <paramref name="bytes"/> more bytes are in the buffer, after about a thousand steps of the snapshot's iteration, or at the end of the RDB. A value is written whole, unless the snapshot splits it into parts.</summary>
+    /// <summary>
+    /// Writes the next portion of the RDB, and returns <see cref="IsFinished"/>. It stops when at least <paramref name="bytes"/> more bytes are in the buffer,
+    /// after about a thousand steps of the snapshot's iteration, or at the end of the RDB. A value is written whole, unless the snapshot splits it into parts.
+    /// </summary>
     public bool Continue(long bytes)
     {
         var enough = _writer.Written + bytes;

@@ -4,7 +4,10 @@ using AkkaKv.Persistence.Rdb.Packed;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Reads a Redis stream value from an RDB incrementally: its listpack nodes, its metadata, its consumer groups with their pending entries and consumers, and then its idempotent producers. As in <see cref="RdbValueReader"/>, a method that returns false must be called again with more bytes.</summary>
+/// <summary>
+/// Reads a Redis stream value from an RDB incrementally: its listpack nodes, its metadata, its consumer groups with their pending entries and consumers, and
+/// then its idempotent producers. As in <see cref="RdbValueReader"/>, a method that returns false must be called again with more bytes.
+/// </summary>
 internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 {
     private const int IdSize = 16;

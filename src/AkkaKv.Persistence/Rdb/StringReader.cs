@@ -16,7 +16,10 @@ internal sealed class StringReader(RdbLimits limits)
     /// <exception cref="RdbRefusedException">The string is too long, or damaged.</exception>
     public bool TryRead(ref RdbCursor cursor, out ReadOnlySpan<byte> value) => TryRead(ref cursor, limits.StringLengthMax, out value);
 
-    /// <summary>Reads the RDB string that holds one node (a packed run of elements) of a list or stream. Its length limit is separate, because it may be longer than a string value.</summary>
+    /// <summary>
+    /// Reads the RDB string that holds one node (a packed run of elements) of a list or stream. Its length limit is separate, because it may be longer than a
+    /// string value.
+    /// </summary>
     public bool TryReadNode(ref RdbCursor cursor, out ReadOnlySpan<byte> value) => TryRead(ref cursor, limits.NodeLengthMax, out value);
 
     private bool TryRead(ref RdbCursor cursor, long lengthMax, out ReadOnlySpan<byte> value)

@@ -17,7 +17,10 @@ namespace AkkaKv.Persistence.Rdb;
 /// <param name="database">The database to load into at first.</param>
 public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
 {
-    /// <summary>The maximum number of elements to preallocate for a collection, because the count declared in an RDB cannot be trusted. A larger collection grows as its elements are loaded.</summary>
+    /// <summary>
+    /// The maximum number of elements to preallocate for a collection, because the count declared in an RDB cannot be trusted. A larger collection grows as its
+    /// elements are loaded.
+    /// </summary>
     private const long LargestReserve = 1 << 20;
 
     private readonly ListpackDuplicateCheck _duplicates = new();

@@ -6,7 +6,10 @@ namespace AkkaKv.Replication;
 /// </summary>
 public static class EpochGeneration
 {
-    /// <summary>The number of epochs in one generation. The sentinels jump to the next generation of epochs when a user accepts a data loss, and they must use this same number.</summary>
+    /// <summary>
+    /// The number of epochs in one generation. The sentinels jump to the next generation of epochs when a user accepts a data loss, and they must use this same
+    /// number.
+    /// </summary>
     public const long Length = 1_000_000_000;
 
     /// <summary>Whether a user accepted a loss of data between two epochs.</summary>

@@ -39,13 +39,15 @@ public static class FullSyncOverwriteRules
             return true;
         }
 
-        // The node has never received an epoch from a master, so the quorum never protected its keys. They count as at risk only if the node knows of no quorum members either.
+        // The node has never received an epoch from a master, so the quorum never protected its keys. They count as at risk only if the node knows of no quorum
+        // members either.
         if (own.Epoch == 0)
         {
             return !own.IsOn;
         }
 
-        // If the master's epoch is not newer and its replication id differs, the shard's quorum may have been initialised from scratch a second time, so the master may lack this node's writes.
+        // If the master's epoch is not newer and its replication id differs, the shard's quorum may have been initialised from scratch a second time, so the
+        // master may lack this node's writes.
         return masterEpoch <= own.Epoch && !isSameHistory;
     }
 }

@@ -13,7 +13,10 @@ namespace AkkaKv.Replication;
 /// </summary>
 /// <param name="Epoch">The epoch of the master's lease, which orders the masters of the shard.</param>
 /// <param name="Members">The data nodes that are members of the quorum, each as <c>host:port</c>.</param>
-/// <param name="Readmitted">The <see cref="QuorumMemberState.Token"/> of a quorum member that may have lost writes and is now readmitted; empty if there is none. Once that member has received this epoch announcement in the replication stream, its confirmations count towards a majority again.</param>
+/// <param name="Readmitted">
+/// The <see cref="QuorumMemberState.Token"/> of a quorum member that may have lost writes and is now readmitted; empty if there is none. Once that member has
+/// received this epoch announcement in the replication stream, its confirmations count towards a majority again.
+/// </param>
 public sealed record QuorumEpochMarker(long Epoch, IReadOnlyList<string> Members, string Readmitted = "")
 {
     private static ReadOnlySpan<byte> Prefix => "quorum:"u8;

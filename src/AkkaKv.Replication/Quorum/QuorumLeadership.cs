@@ -67,7 +67,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// </summary>
     public long CommittedOffset { get; private set; } = -1;
 
-    /// <summary>Whether a majority of the quorum has reached the given replication offset, so that this master may send the replies that depend on it.</summary>
+    /// <summary>
+    /// Whether a majority of the quorum has reached the given replication offset, so that this master may send the replies that depend on it.
+    /// </summary>
     public bool HasCommitted(long offset) => CommittedOffset >= offset && IsServing;
 
     /// <summary>A member that has more data than this master and may have to replace it; null if none is known.</summary>
@@ -85,11 +87,17 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// </summary>
     public bool IsPastForgotten => Epoch > 0 && !_hasPast && NewestEpoch > 0 && !EpochGeneration.IsLossAcceptedBetween(NewestEpoch, Epoch);
 
-    /// <summary>The lowest epoch that this master must request from the sentinels, if it is ready to lead the quorum except that its current epoch may have been used before; otherwise 0.</summary>
+    /// <summary>
+    /// The lowest epoch that this master must request from the sentinels, if it is ready to lead the quorum except that its current epoch may have been used
+    /// before; otherwise 0.
+    /// </summary>
     public long EpochNeeded => !IsMarked && Epoch > 0 && Epoch < EpochMin && IsElected() ? EpochMin : 0;
 
     /// <summary>Whether the previous quorum members are kept, instead of the configured ones, when the shard's quorum is initialised again.</summary>
-    /// <remarks>When the sentinels choose a quorum's members, their list only says what the membership should become. Until the change is made, the sentinels still count the current members, and reserve nodes only for the current members.</remarks>
+    /// <remarks>
+    /// When the sentinels choose a quorum's members, their list only says what the membership should become. Until the change is made, the sentinels still
+    /// count the current members, and reserve nodes only for the current members.
+    /// </remarks>
     public bool KeepsMembers { get; init; }
 
     /// <summary>The current members of the quorum.</summary>
@@ -239,7 +247,10 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         ? IsMarked
         : Epoch > 0 && handshake.HeardInEpoch == Epoch && (IsMarked || decision.IsContinue);
 
-    /// <summary>The equivalent of <see cref="Admits"/> for a replica that serves replicas of its own. Because it may lag behind its master, it never gives a quorum member a full resynchronisation.</summary>
+    /// <summary>
+    /// The equivalent of <see cref="Admits"/> for a replica that serves replicas of its own. Because it may lag behind its master, it never gives a quorum
+    /// member a full resynchronisation.
+    /// </summary>
     public static bool ReplicaAdmits(ReplicaHandshake handshake, SyncDecision decision) => handshake.Member is null || decision.IsContinue;
 
     /// <summary>Registers a replica that starts to receive the replication stream.</summary>
@@ -409,7 +420,8 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
             return false;
         }
 
-        // If no quorum member has more data than this master, the master need not wait any longer. This rule also completes a quorum bootstrap that was interrupted after the master first announced its epoch.
+        // If no quorum member has more data than this master, the master need not wait any longer. This rule also completes a quorum bootstrap that was
+        // interrupted after the master first announced its epoch.
         var votes = CountVotes(needsWhole: false);
         return votes == Members.Count || (IsBootstrapping && votes >= Majority && _contact.ElapsedMs - _majoritySince >= BootstrapWaitMs);
     }
@@ -435,7 +447,10 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return count;
     }
 
-    /// <summary>Finds a replica that has caught up but whose confirmations do not count towards a majority yet. They count only after the master has readmitted the replica by appending a record to the replication stream.</summary>
+    /// <summary>
+    /// Finds a replica that has caught up but whose confirmations do not count towards a majority yet. They count only after the master has readmitted the
+    /// replica by appending a record to the replication stream.
+    /// </summary>
     private QuorumFollower? FindNewcomer()
     {
         foreach (var follower in _followers.Values)

@@ -14,7 +14,10 @@ public sealed record QuorumMemberHello(string Name, DataPosition Position, bool 
 {
     private const string Prefix = "quorum-member:";
 
-    /// <summary>Whether the node holds any key. Only a node whose data have no epoch reports this. It is encoded as the value 2 in the handshake field for <see cref="IsWhole"/>, which older versions read as false.</summary>
+    /// <summary>
+    /// Whether the node holds any key. Only a node whose data have no epoch reports this. It is encoded as the value 2 in the handshake field for
+    /// <see cref="IsWhole"/>, which older versions read as false.
+    /// </summary>
     public bool HasKeys { get; init; }
 
     private int State => IsWhole ? 1 : HasKeys && Position.Epoch == 0 ? 2 : 0;

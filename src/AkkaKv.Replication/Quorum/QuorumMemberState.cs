@@ -4,7 +4,11 @@ namespace AkkaKv.Replication;
 /// A data node's state as a quorum member: the epoch and members that a master last announced in its replication history, and whether it still has every write
 /// that it confirmed. Only if it has does its vote count when a master determines which node has the most data.
 /// </summary>
-/// <remarks>A node may lose writes that it has confirmed if it is killed without an append-only file, or if it resynchronises from a server that is not proven to have all acknowledged writes. Its vote counts again once a master readmits it with a <see cref="QuorumEpochMarker"/> appended to the replication stream after the node connected. An older marker read from the backlog does not readmit it, because the loss may have happened since.</remarks>
+/// <remarks>
+/// A node may lose writes that it has confirmed if it is killed without an append-only file, or if it resynchronises from a server that is not proven to have
+/// all acknowledged writes. Its vote counts again once a master readmits it with a <see cref="QuorumEpochMarker"/> appended to the replication stream after the
+/// node connected. An older marker read from the backlog does not readmit it, because the loss may have happened since.
+/// </remarks>
 public sealed class QuorumMemberState(string name)
 {
     private long _offsetMax = long.MaxValue;
@@ -30,13 +34,22 @@ public sealed class QuorumMemberState(string name)
     /// <summary>Whether the shard has a quorum at all, as far as this node knows.</summary>
     public bool IsOn => Members.Count > 0;
 
-    /// <summary>Returns the node's epoch paired with a replication offset, for comparing which node has the most data. The offset is capped at the one that was frozen when the node became master.</summary>
+    /// <summary>
+    /// Returns the node's epoch paired with a replication offset, for comparing which node has the most data. The offset is capped at the one that was frozen
+    /// when the node became master.
+    /// </summary>
     public DataPosition At(long offset) => new(Epoch, Math.Min(offset, _offsetMax));
 
-    /// <summary>Freezes the replication offset that the node reports, when the node becomes a master. Otherwise bytes that it appends to its replication stream before announcing its epoch would make it appear to have more data than other members.</summary>
+    /// <summary>
+    /// Freezes the replication offset that the node reports, when the node becomes a master. Otherwise bytes that it appends to its replication stream before
+    /// announcing its epoch would make it appear to have more data than other members.
+    /// </summary>
     public void BecomeMaster(long offset) => _offsetMax = offset;
 
-    /// <summary>Called when the node has loaded its data. If the node was configured as a master, the replication offset that it reports was frozen while it was still empty, so that offset is now set to the loaded one.</summary>
+    /// <summary>
+    /// Called when the node has loaded its data. If the node was configured as a master, the replication offset that it reports was frozen while it was still
+    /// empty, so that offset is now set to the loaded one.
+    /// </summary>
     public void Loaded(long offset)
     {
         if (_offsetMax != long.MaxValue)
@@ -45,7 +58,10 @@ public sealed class QuorumMemberState(string name)
         }
     }
 
-    /// <summary>Unfreezes the replication offset that the node reports, which was frozen when it became master. Called when the node has announced its own epoch or has resynchronised from another master.</summary>
+    /// <summary>
+    /// Unfreezes the replication offset that the node reports, which was frozen when it became master. Called when the node has announced its own epoch or has
+    /// resynchronised from another master.
+    /// </summary>
     public void Continue() => _offsetMax = long.MaxValue;
 
     /// <summary>Restores the state saved before the node's restart.</summary>
@@ -68,7 +84,10 @@ public sealed class QuorumMemberState(string name)
         IsWhole |= mark.Readmitted.Length > 0 && mark.Readmitted == Token;
     }
 
-    /// <summary>Applies the epoch announcement that this node, as master, has appended to the replication stream. A master may announce an epoch only if it has every acknowledged write, so the node now counts as having lost none.</summary>
+    /// <summary>
+    /// Applies the epoch announcement that this node, as master, has appended to the replication stream. A master may announce an epoch only if it has every
+    /// acknowledged write, so the node now counts as having lost none.
+    /// </summary>
     public void Lead(QuorumEpochMarker mark)
     {
         (Epoch, Members, IsWhole) = (mark.Epoch, mark.Members, true);
@@ -77,7 +96,9 @@ public sealed class QuorumMemberState(string name)
 
     /// <summary>A full resynchronisation has replaced the node's data.</summary>
     /// <param name="masterEpoch">The epoch of the master that sent the data and had every acknowledged write; 0 if the data have no such guarantee.</param>
-    /// <param name="members">The quorum members recorded in the new data's replication history. Empty if the master is Redis or an earlier AkkaKv release, which do not send them.</param>
+    /// <param name="members">
+    /// The quorum members recorded in the new data's replication history. Empty if the master is Redis or an earlier AkkaKv release, which do not send them.
+    /// </param>
     public void DataReplaced(long masterEpoch, IReadOnlyList<string> members)
     {
         if (members.Count > 0)

@@ -17,7 +17,9 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     private bool _isResubscribing;
     private bool _isAtReplica;
 
-    /// <summary>The run id of the master that the client was connected to when it last lost an established connection; empty if that master reported no run id.</summary>
+    /// <summary>
+    /// The run id of the master that the client was connected to when it last lost an established connection; empty if that master reported no run id.
+    /// </summary>
     private string? _lostRunId;
 
     /// <summary>The connection of the client's last write to this shard.</summary>
@@ -53,7 +55,10 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     /// <summary>Whether the back-off after a failed connection attempt is still running. It does not apply to a new master.</summary>
     private bool IsPausing => Loop.NowMs < _reconnectAtMs && shard.Master == _failedMaster;
 
-    /// <summary>Whether the client's next request to this shard must wait until in-flight requests are answered. Those are the client's own, or the ones with which the router restores the client's connection state at the master.</summary>
+    /// <summary>
+    /// Whether the client's next request to this shard must wait until in-flight requests are answered. Those are the client's own, or the ones with which the
+    /// router restores the client's connection state at the master.
+    /// </summary>
     public bool MustDrain(Request request, bool mayShare) => Own is { IsChanging: true } || (InFlight > 0 && Current switch
     {
         { IsUsable: false } => true,
@@ -61,7 +66,10 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         _ => false,
     });
 
-    /// <summary>Chooses the connection for the client's next request to this shard; null if no connection is ready yet. Call it only when <see cref="MustDrain"/> is false.</summary>
+    /// <summary>
+    /// Chooses the connection for the client's next request to this shard; null if no connection is ready yet. Call it only when <see cref="MustDrain"/> is
+    /// false.
+    /// </summary>
     public MasterConnection? FindConnection(bool mayShare, bool writes)
     {
         if (!shard.TakesRequests)
@@ -145,7 +153,10 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         _writtenOn = connection;
     }
 
-    /// <summary>Whether the master at the other end of the connection has executed all of the client's writes to this shard. If some went to a previous master, returns false once and then forgets those writes.</summary>
+    /// <summary>
+    /// Whether the master at the other end of the connection has executed all of the client's writes to this shard. If some went to a previous master, returns
+    /// false once and then forgets those writes.
+    /// </summary>
     public bool ConfirmHasAllWrites(MasterConnection connection)
     {
         var vouches = !_hasWritesElsewhere && (_writtenOn is null || IsSameMaster(_writtenOn, connection));
@@ -161,7 +172,8 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     {
         _isAtReplica = isReplica;
 
-        // If the client's lost connection led to a node that is still the master, a listening client has missed messages, and disconnecting the client is the only way to signal that. If that node is now a replica, it closed the connection as part of its handover, so the client stays connected.
+        // If the client's lost connection led to a node that is still the master, a listening client has missed messages, and disconnecting the client is the
+        // only way to signal that. If that node is now a replica, it closed the connection as part of its handover, so the client stays connected.
         if (wasDismissed)
         {
             client.Dismiss(null);
@@ -174,7 +186,8 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
 
     public void OnReady(DedicatedConnection connection)
     {
-        // Disconnect a subscriber that has reconnected to a master only after the router stopped holding back requests for it, because it may have missed published messages.
+        // Disconnect a subscriber that has reconnected to a master only after the router stopped holding back requests for it, because it may have missed
+        // published messages.
         if (_lostRunId is not null && client.State.IsSubscribed && connection.IsTrusted && !shard.AwaitsSubscribers && !_isAtReplica)
         {
             client.Dismiss(RouterErrorKind.StateLost);

@@ -15,7 +15,10 @@ internal sealed class ClientShardRoutes(RoutedClient client)
     /// <summary>The route to the client's home shard, which runs its commands without keys; null until a shard is known.</summary>
     public ClientShardRoute? Home { get; private set; }
 
-    /// <summary>Whether a master currently accepts the client's login. It becomes false when the connection on which the client logged in is lost. CLIENT KILL or ACL DELUSER could be the cause, so no request is sent until a master accepts the client again.</summary>
+    /// <summary>
+    /// Whether a master currently accepts the client's login. It becomes false when the connection on which the client logged in is lost. CLIENT KILL or ACL
+    /// DELUSER could be the cause, so no request is sent until a master accepts the client again.
+    /// </summary>
     public bool IsAdmitted { get; private set; }
 
     public bool WasAdmitted { get; private set; }
@@ -100,7 +103,8 @@ internal sealed class ClientShardRoutes(RoutedClient client)
 
         client.Notices.BeginFailover(connection.Shard);
 
-        // Disconnect the client if the router cannot restore its state, because client libraries restore it when they reconnect. Cached scripts survive an announced handover, because the old master sends them to its successor.
+        // Disconnect the client if the router cannot restore its state, because client libraries restore it when they reconnect. Cached scripts survive an
+        // announced handover, because the old master sends them to its successor.
         var losesScripts = state.UsesScripts && !connection.IsTrusted && !(connection.HasItsId && connection.RetiredUntilMs is not null);
         if (connection.IsTunnel || state.IsMonitor || state.RedirectsTracking || (state.IsTracking && !state.IsResp3) || losesScripts)
         {

@@ -42,7 +42,10 @@ internal sealed class ClientState
     /// <summary>Whether the client must log in before anything else.</summary>
     public bool MustLogIn => IsUserKnown && User is null;
 
-    /// <summary>The client's last successful AUTH request, which the router replays to masters that do not trust the router to vouch for the user. It must never be printed.</summary>
+    /// <summary>
+    /// The client's last successful AUTH request, which the router replays to masters that do not trust the router to vouch for the user. It must never be
+    /// printed.
+    /// </summary>
     public OwnedArguments? Auth { get; private set; }
 
     public bool IsResp3 { get; private set; }
@@ -70,7 +73,10 @@ internal sealed class ClientState
     /// <summary>Whether the client receives push messages from every shard.</summary>
     public bool Listens => IsSubscribed || _isBroadcast || IsMonitor;
 
-    /// <summary>Whether the client needs a connection to every shard. This includes a client that has asked for its CLIENT ID, because other clients may redirect their tracking invalidations to that id.</summary>
+    /// <summary>
+    /// Whether the client needs a connection to every shard. This includes a client that has asked for its CLIENT ID, because other clients may redirect their
+    /// tracking invalidations to that id.
+    /// </summary>
     public bool NeedsAllShards => Listens || KnowsId;
 
     public bool HearsRedirectedInvalidations => _subscriptions[0].Contains(InvalidationChannel);
@@ -147,7 +153,10 @@ internal sealed class ClientState
         _ => 2,
     }];
 
-    /// <summary>Records a HELLO for replay, with its AUTH and SETNAME options as separate requests. That way a later AUTH or CLIENT SETNAME replaces them, and a later HELLO without these options keeps them.</summary>
+    /// <summary>
+    /// Records a HELLO for replay, with its AUTH and SETNAME options as separate requests. That way a later AUTH or CLIENT SETNAME replaces them, and a later
+    /// HELLO without these options keeps them.
+    /// </summary>
     private List<OwnedArguments> ApplyHello(in Arguments hello)
     {
         if (hello.Count == 1)

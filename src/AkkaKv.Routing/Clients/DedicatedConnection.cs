@@ -22,7 +22,9 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
 
     public ClientShardRoute Lane => lane;
 
-    /// <summary>The client's transaction that is open on this connection to the master, and how many bytes of its commands were already sent to the master.</summary>
+    /// <summary>
+    /// The client's transaction that is open on this connection to the master, and how many bytes of its commands were already sent to the master.
+    /// </summary>
     public (RoutedTransaction Transaction, int Length)? OpenTransaction { get; set; }
 
     /// <summary>Whether the master applies CLIENT CACHING to the next command.</summary>
@@ -40,7 +42,10 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
 
     public bool IsPaused { get; private set; }
 
-    /// <summary>Whether the master has not yet answered a change of the connection's state, or a <see cref="Probe"/>. The client's later requests must wait, because if sent now they would run even if the master refuses the change.</summary>
+    /// <summary>
+    /// Whether the master has not yet answered a change of the connection's state, or a <see cref="Probe"/>. The client's later requests must wait, because if
+    /// sent now they would run even if the master refuses the change.
+    /// </summary>
     public bool IsChanging => _requiredCount > 0 && IsUsable;
 
     public override bool WantsInput => !IsPaused;
@@ -51,7 +56,10 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
 
     private RoutedClient Client => lane.Client;
 
-    /// <summary>Whether the client's connection state has already been replayed to the master on this connection. From then on, every change of that state must be forwarded too.</summary>
+    /// <summary>
+    /// Whether the client's connection state has already been replayed to the master on this connection. From then on, every change of that state must be
+    /// forwarded too.
+    /// </summary>
     public bool IsIntroduced => State is ConnectionState.Introducing or ConnectionState.Ready;
 
     public override int OnInput(byte[] buffer, int start, int end)
@@ -109,7 +117,10 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         });
     }
 
-    /// <summary>Checks that this connection is alive, by delaying the client's next request until the master has answered a test request. A killed master's sockets close one by one, so a write sent just after one connection broke could otherwise be lost on another.</summary>
+    /// <summary>
+    /// Checks that this connection is alive, by delaying the client's next request until the master has answered a test request. A killed master's sockets
+    /// close one by one, so a write sent just after one connection broke could otherwise be lost on another.
+    /// </summary>
     public void Probe()
     {
         if (IsUsable && IsTrusted && !IsChanging)

@@ -87,7 +87,10 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public override bool WantsInput => !_isPaused;
 
-    /// <summary>Whether the router is still waiting to learn from a master if a new client must log in. Until then the client's request size is limited. The limit is lifted if no master answers in time, so that large requests can be read and answered with an error.</summary>
+    /// <summary>
+    /// Whether the router is still waiting to learn from a master if a new client must log in. Until then the client's request size is limited. The limit is
+    /// lifted if no master answers in time, so that large requests can be read and answered with an error.
+    /// </summary>
     private bool IsLoginPending => !Lanes.WasAdmitted && !Forwarder.HasWaitedTooLong(ConnectedAtMs);
 
     public override void OnConnected(IRouterSocket socket)
@@ -168,7 +171,9 @@ internal sealed class RoutedClient : RouterEndpoint
         Schedule();
     }
 
-    /// <summary>Makes progress for one client of the router: forwards its requests that need not wait, and writes the replies that are ready, in request order.</summary>
+    /// <summary>
+    /// Makes progress for one client of the router: forwards its requests that need not wait, and writes the replies that are ready, in request order.
+    /// </summary>
     public void Advance()
     {
         if (IsGone)
@@ -278,7 +283,10 @@ internal sealed class RoutedClient : RouterEndpoint
         Forget();
     }
 
-    /// <summary>Splits the pipelined requests at the start of the client's input into groups, and queues each group to be routed like a single request. Returns the number of input bytes consumed.</summary>
+    /// <summary>
+    /// Splits the pipelined requests at the start of the client's input into groups, and queues each group to be routed like a single request. Returns the
+    /// number of input bytes consumed.
+    /// </summary>
     private int TakeGroups(ReadOnlySpan<byte> input)
     {
         var taken = 0;

@@ -12,7 +12,10 @@ internal static class BlockingRequests
     public static bool Blocks(RoutedClient client, Request request) =>
         request.Command.MayBlock && (request.Command.Name[0] != 'x' || BlockingTimeout.HasBlock(client.Loop.Requests.Parse(request)));
 
-    /// <summary>Whether a blocking request can be sent again with the same meaning. False for an XREAD whose <c>$</c> has not been replaced by a stream id, because <c>$</c> could by then refer to a later entry.</summary>
+    /// <summary>
+    /// Whether a blocking request can be sent again with the same meaning. False for an XREAD whose <c>$</c> has not been replaced by a stream id, because
+    /// <c>$</c> could by then refer to a later entry.
+    /// </summary>
     public static bool CanRepeat(RoutedClient client, Request request) =>
         request.Command.Name != "xread" || request.Details?.Resolved is not null || FindLastEntryIds(client.Loop.Requests.Parse(request)).Count == 0;
 
@@ -66,7 +69,9 @@ internal static class BlockingRequests
         }
     }
 
-    /// <summary>Before an XREAD is sent, asks the master for the last id of each stream that is read from <c>$</c>, so that a retry can use the same ids.</summary>
+    /// <summary>
+    /// Before an XREAD is sent, asks the master for the last id of each stream that is read from <c>$</c>, so that a retry can use the same ids.
+    /// </summary>
     private static void Resolve(OptionalRequestState details, in Arguments arguments, DedicatedConnection connection)
     {
         var places = FindLastEntryIds(arguments);

@@ -51,7 +51,8 @@ internal sealed class ClientScriptLoader(RoutedClient client)
             Scripts.Clear();
         }
 
-        // A request with no route to a shard got its reply from the router, which either produced it or merged it from several shards. If the router refused the request, no master has checked the user's permissions, so the script must not be recorded.
+        // A request with no route to a shard got its reply from the router, which either produced it or merged it from several shards. If the router refused
+        // the request, no master has checked the user's permissions, so the script must not be recorded.
         var isUnchecked = request.Lane is null && (request.IsQueued || RouterErrors.IsError(reply));
         if (request.Command.Action != RouterAction.DefineScript || MayBeDenied(reply) || isUnchecked)
         {
@@ -62,7 +63,10 @@ internal sealed class ClientScriptLoader(RoutedClient client)
         Scripts.Add(client.Loop.Requests.Parse(request)[isLoaded ? 2 : 1], isLoaded);
     }
 
-    /// <summary>Whether a reply may be an ACL denial, in which case the router must not remember the request's script. Masters load the router's scripts without an ACL check, so a user who may only run EVALSHA could otherwise add scripts.</summary>
+    /// <summary>
+    /// Whether a reply may be an ACL denial, in which case the router must not remember the request's script. Masters load the router's scripts without an ACL
+    /// check, so a user who may only run EVALSHA could otherwise add scripts.
+    /// </summary>
     private static bool MayBeDenied(ReadOnlySpan<byte> reply) =>
         reply.StartsWith("-NOPERM "u8) || reply.StartsWith("-NOAUTH "u8) || RouterErrors.HidesReply(reply) || reply.StartsWith("-ERR unknown "u8)
         || reply.StartsWith("-ERR Error compiling "u8) || RouterErrors.SaysNotExecuted(reply);

@@ -22,7 +22,10 @@ internal sealed class ClientStateSync(RoutedClient client)
     /// <summary>The state-changing request whose reply is held until the other shards have the change.</summary>
     public Request? Pending { get; private set; }
 
-    /// <summary>Whether new push messages are delayed until the client has the reply to its pending state change. Not set when unsubscribing, because the last messages of an ended subscription must precede the reply.</summary>
+    /// <summary>
+    /// Whether new push messages are delayed until the client has the reply to its pending state change. Not set when unsubscribing, because the last messages
+    /// of an ended subscription must precede the reply.
+    /// </summary>
     public bool HoldsMessages { get; private set; }
 
     /// <summary>Handles the reply to a request that may have changed the client's connection state, or to the EXEC of such requests.</summary>
@@ -68,7 +71,9 @@ internal sealed class ClientStateSync(RoutedClient client)
         }
     }
 
-    /// <summary>Releases the delayed reply to a command that changed the client's connection state, once the reply no longer has to wait for other shards.</summary>
+    /// <summary>
+    /// Releases the delayed reply to a command that changed the client's connection state, once the reply no longer has to wait for other shards.
+    /// </summary>
     public void Advance()
     {
         if (Pending is not { } request)
@@ -134,7 +139,8 @@ internal sealed class ClientStateSync(RoutedClient client)
                 continue;
             }
 
-            // Close the client's connection to a node that is down or no longer the master, instead of replaying the state change there. A node that does not answer would keep the client's old connection state.
+            // Close the client's connection to a node that is down or no longer the master, instead of replaying the state change there. A node that does not
+            // answer would keep the client's old connection state.
             if (!lane.Shard.IsUp || own.RetiredUntilMs is not null)
             {
                 own.Close();

@@ -14,7 +14,10 @@ internal sealed class ClientTransactions(RoutedClient client)
 
     public TransactionWatch? Watch { get; private set; }
 
-    /// <summary>Whether a master has accepted a MULTI from this client since it logged in. Until then, the router waits for MULTI's reply before it sends more, because it must know whether the following commands will be queued or executed.</summary>
+    /// <summary>
+    /// Whether a master has accepted a MULTI from this client since it logged in. Until then, the router waits for MULTI's reply before it sends more, because
+    /// it must know whether the following commands will be queued or executed.
+    /// </summary>
     public bool MayPipeline { get; set; }
 
     public long Bytes => Open?.Log.Length ?? 0;
@@ -88,7 +91,10 @@ internal sealed class ClientTransactions(RoutedClient client)
         ? client.Lanes.Of(client.Loop.Shards.OwnerOf(slot))
         : transaction.Connection is { IsUsable: true } connection ? connection.Lane : client.Lanes.Home!;
 
-    /// <summary>Whether a connection to a master is in the right transaction state for a request: it has queued exactly the earlier commands of the request's transaction, or has no open transaction if there are none.</summary>
+    /// <summary>
+    /// Whether a connection to a master is in the right transaction state for a request: it has queued exactly the earlier commands of the request's
+    /// transaction, or has no open transaction if there are none.
+    /// </summary>
     public static bool Continues(Request request, DedicatedConnection connection) => connection.OpenTransaction is var (open, length)
         ? open == request.Transaction && length == request.TransactionOffset
         : request.TransactionOffset == 0 || request.Transaction is null;
@@ -140,7 +146,10 @@ internal sealed class ClientTransactions(RoutedClient client)
         connection.OpenTransaction = action == RouterAction.Exec ? null : (transaction, request.TransactionOffset + (isLogged ? request.Bytes.Length : 0));
     }
 
-    /// <summary>Answers EXEC in the router if the transaction must not run, because a queued command failed or its WATCH was lost. Returns false if EXEC can be sent to the master.</summary>
+    /// <summary>
+    /// Answers EXEC in the router if the transaction must not run, because a queued command failed or its WATCH was lost. Returns false if EXEC can be sent to
+    /// the master.
+    /// </summary>
     public bool TryFailExec(Request exec, DedicatedConnection connection)
     {
         var transaction = exec.Transaction!;
@@ -204,7 +213,8 @@ internal sealed class ClientTransactions(RoutedClient client)
 
     private RouterError? FindRefusal(RoutedTransaction open, Request request, in Arguments arguments)
     {
-        // In a transaction, the router accepts a subscription command only with exactly one channel or pattern. With several confirmations, even Redis's reply to EXEC is invalid RESP.
+        // In a transaction, the router accepts a subscription command only with exactly one channel or pattern. With several confirmations, even Redis's reply
+        // to EXEC is invalid RESP.
         var action = request.Command.Action;
         if (action is RouterAction.ReplyMode or RouterAction.Replication || (action == RouterAction.Subscription && arguments.Count != 2))
         {
@@ -232,7 +242,8 @@ internal sealed class ClientTransactions(RoutedClient client)
         transaction.Connection?.OpenTransaction = null;
         Open = Open == transaction ? null : Open;
 
-        // MULTI was refused because the user has just lost permission for it. If the router had already sent further commands, the master executed them instead of queueing them, so disconnect the client.
+        // MULTI was refused because the user has just lost permission for it. If the router had already sent further commands, the master executed them instead
+        // of queueing them, so disconnect the client.
         if (transaction.CommandCount > 0)
         {
             client.Dismiss(RouterErrorKind.StateLost);

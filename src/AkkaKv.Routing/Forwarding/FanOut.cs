@@ -140,7 +140,8 @@ internal sealed class FanOut(RoutedClient client)
             return;
         }
 
-        // Ask the client's home shard, which runs its keyless commands, first: the merged reply takes the fields that describe a single server from that shard's reply.
+        // Ask the client's home shard, which runs its keyless commands, first: the merged reply takes the fields that describe a single server from that
+        // shard's reply.
         foreach (var lane in wanted.Except(parts.Select(part => part.Lane!)).OrderBy(lane => !lane.IsHome).ToArray())
         {
             AddPart(request, lane).Bytes.Write(request.Bytes.Span);
@@ -159,7 +160,8 @@ internal sealed class FanOut(RoutedClient client)
         var end = request.Command.Row!.Keys[0].Find is KeyRange range ? arguments.Count + range.Last + 1 : MsetexArguments.End(arguments);
         if ((end - keys[0].Position) % step != 0)
         {
-            // The request's last key has no value, as in a malformed MSET. Forward only the command name and its first argument, so that a master replies with the proper error.
+            // The request's last key has no value, as in a malformed MSET. Forward only the command name and its first argument, so that a master replies with
+            // the proper error.
             var wrong = AddPart(request, client.Lanes.Home!);
             RequestWriter.Write(wrong.Bytes, RouterRequestBuilder.Of(arguments.Text(0), arguments.Text(1)).View);
             wrong.Details!.KeyIndexes = [];

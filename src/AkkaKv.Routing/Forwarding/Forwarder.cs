@@ -5,7 +5,10 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary>Forwards one client's requests to the masters, in order, as soon as each can be sent. The router uses it for every request, whether the cluster has one shard or many.</summary>
+/// <summary>
+/// Forwards one client's requests to the masters, in order, as soon as each can be sent. The router uses it for every request, whether the cluster has one
+/// shard or many.
+/// </summary>
 /// <remarks>
 /// Requests for different shards can overtake each other. A request that changes the client's state, blocks, or goes to all shards runs alone instead: earlier
 /// requests are answered before it is sent, and it is answered before the next is sent.
@@ -139,7 +142,8 @@ internal sealed class Forwarder
     /// <summary>Tries to send a request to its master. Returns false if the request must wait, and all later requests with it.</summary>
     private bool TrySend(Request request)
     {
-        // After the slot map has changed, wait for the client's in-flight requests. Otherwise this request could reach a slot's new owner ahead of an earlier request that the former owner is about to refuse.
+        // After the slot map has changed, wait for the client's in-flight requests. Otherwise this request could reach a slot's new owner ahead of an earlier
+        // request that the former owner is about to refuse.
         if (Lanes.InFlight > 0 && _sentByVersion != _loop.Shards.Version)
         {
             return false;
@@ -244,12 +248,18 @@ internal sealed class Forwarder
         return action is RouterAction.Replication or RouterAction.FlushScripts || (to != RoutingTarget.SplitKeys && FanOut.Applies(request));
     }
 
-    /// <summary>Whether the client's later requests must wait for this request's reply. A multi-slot request needs this while slots are moving: it is refused as a whole if one of its slots moves, and later requests for its other slots could then overtake it.</summary>
+    /// <summary>
+    /// Whether the client's later requests must wait for this request's reply. A multi-slot request needs this while slots are moving: it is refused as a whole
+    /// if one of its slots moves, and later requests for its other slots could then overtake it.
+    /// </summary>
     private bool IsBarrier(Request request) => request.Transaction is not null
         ? request.TransactionOffset == 0 && !Transactions.MayPipeline
         : request.Slot == Request.SeveralSlots && _loop.Shards.AreSlotsMoving;
 
-    /// <summary>Whether a request's hash slot has just moved to another shard, which may not know of the move yet. That shard could refuse this request and then execute the client's next one, so this request could not be retried in order.</summary>
+    /// <summary>
+    /// Whether a request's hash slot has just moved to another shard, which may not know of the move yet. That shard could refuse this request and then execute
+    /// the client's next one, so this request could not be retried in order.
+    /// </summary>
     private bool MayComeTooEarly(Request request) => !request.IsQueued && _loop.Shards.HasJustMoved(request.Transaction?.Slot ?? request.Slot);
 
     private bool TrySendWhole(Request request)
@@ -361,13 +371,17 @@ internal sealed class Forwarder
 
     private bool MustFollowOtherShards(Request request, ClientShardRoute lane) => request.Command.Action switch
     {
-        // While slots are moving, PUBLISH waits for the client's earlier writes even on the same shard, because the shard may refuse such a write, which is then resent to another shard.
+        // While slots are moving, PUBLISH waits for the client's earlier writes even on the same shard, because the shard may refuse such a write, which is
+        // then resent to another shard.
         RouterAction.Publish => Lanes.InFlight > lane.InFlight || (_hasSentKeys && _loop.Shards.AreSlotsMoving),
         RouterAction.DefineScript or RouterAction.NameScript => Scripts.MustWait(request, lane),
         _ => false,
     };
 
-    /// <summary>Asks a master to check the ACL permissions for a request that the router will not forward unchanged to one master. Returns false until the master has answered. If permission is denied, the master's error becomes the request's reply.</summary>
+    /// <summary>
+    /// Asks a master to check the ACL permissions for a request that the router will not forward unchanged to one master. Returns false until the master has
+    /// answered. If permission is denied, the master's error becomes the request's reply.
+    /// </summary>
     private bool TryCheckRights(Request request)
     {
         if (request.Details is { IsChecked: true })
@@ -423,7 +437,8 @@ internal sealed class Forwarder
             return false;
         }
 
-        // Wait for the in-flight requests before failing a request that the router handles itself, because failing it may also drop the client's later requests.
+        // Wait for the in-flight requests before failing a request that the router handles itself, because failing it may also drop the client's later
+        // requests.
         if (Lanes.InFlight > 0 && request.Command.Rule.To == RoutingTarget.Router)
         {
             return false;
@@ -457,7 +472,8 @@ internal sealed class Forwarder
             return;
         }
 
-        // Reply OK to DISCARD even though no master is available. After an error reply, the client would assume that it had left the transaction, while its next commands were only being queued.
+        // Reply OK to DISCARD even though no master is available. After an error reply, the client would assume that it had left the transaction, while its
+        // next commands were only being queued.
         if (request is { Transaction: not null, Command.Action: RouterAction.Discard })
         {
             _client.Replies.Answer(request, "+OK\r\n"u8);
@@ -473,7 +489,8 @@ internal sealed class Forwarder
 
         _client.Replies.Fail(request, error);
 
-        // Close the connection after a failed request that would have changed the client's state. Otherwise the client's later requests would run as the wrong user, in the wrong database or outside their transaction.
+        // Close the connection after a failed request that would have changed the client's state. Otherwise the client's later requests would run as the wrong
+        // user, in the wrong database or outside their transaction.
         var isMulti = request is { Transaction: not null, TransactionOffset: 0 };
         if (isMulti || (request.Transaction is null && (request.Command.Action is RouterAction.Login or RouterAction.Reset or RouterAction.Watch
             || request.Command.Name is "select" or "client|tracking")))

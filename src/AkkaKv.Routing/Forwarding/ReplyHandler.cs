@@ -8,7 +8,10 @@ namespace AkkaKv.Routing.Forwarding;
 /// <summary>Receives the masters' replies and push messages for one client, and writes them in the order of its requests.</summary>
 internal sealed class ReplyHandler(RoutedClient client)
 {
-    /// <summary>A reply up to this size is forwarded to the client only once it has fully arrived, so that losing the connection to the master cannot leave the client with a partial reply.</summary>
+    /// <summary>
+    /// A reply up to this size is forwarded to the client only once it has fully arrived, so that losing the connection to the master cannot leave the client
+    /// with a partial reply.
+    /// </summary>
     private const int WholeReplyMax = 64 * 1024;
 
     /// <summary>The maximum size of a buffered reply in bytes, which must fit into one array.</summary>
@@ -62,7 +65,10 @@ internal sealed class ReplyHandler(RoutedClient client)
         }
     }
 
-    /// <summary>Passes the client the replies to the group of pipelined requests at the head of its queue. The caller guarantees that no reply is an error or longer than <paramref name="longest"/>.</summary>
+    /// <summary>
+    /// Passes the client the replies to the group of pipelined requests at the head of its queue. The caller guarantees that no reply is an error or longer
+    /// than <paramref name="longest"/>.
+    /// </summary>
     public void OnGroupReplies(MasterConnection connection, Request group, ReadOnlySpan<byte> replies, int longest)
     {
         if (client.IsGone)
@@ -232,7 +238,8 @@ internal sealed class ReplyHandler(RoutedClient client)
             return;
         }
 
-        // The master sent an error in place of the real reply to a request that may have changed the connection's state. The router no longer knows that state, so it closes the connection and recovers.
+        // The master sent an error in place of the real reply to a request that may have changed the connection's state. The router no longer knows that state,
+        // so it closes the connection and recovers.
         if (own is not null && RouterErrors.HidesReply(reply) && ConcernsConnection(request))
         {
             request.State = RequestState.Lost;

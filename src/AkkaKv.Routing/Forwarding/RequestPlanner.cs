@@ -6,7 +6,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary>Makes the router's decisions about a request that depend on the client's earlier requests: which transaction it belongs to, whether its reply is suppressed, and whether the router refuses it. Each request is planned once, in the order sent.</summary>
+/// <summary>
+/// Makes the router's decisions about a request that depend on the client's earlier requests: which transaction it belongs to, whether its reply is suppressed,
+/// and whether the router refuses it. Each request is planned once, in the order sent.
+/// </summary>
 internal sealed class RequestPlanner(RoutedClient client, ClientTransactions transactions)
 {
     private readonly ReplyFilter _filter = new();

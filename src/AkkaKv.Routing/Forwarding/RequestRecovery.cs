@@ -7,13 +7,21 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Forwarding;
 
 /// <summary>Decides whether to retry or fail a client's requests after one was refused or lost. It runs when the client has no request in flight.</summary>
-/// <remarks>A request is resent if it certainly was not executed or is read-only; later reads are then resent too, because they must see its effect. A write whose reply was lost is never resent. Neither is a request that a later write of the same client may have overtaken, even on other keys: after <c>GET data</c>, <c>DEL lock</c>, a repeated GET could see a write of the lock's next holder. Requests to other shards always count as independent; requests to other slots of the same shard do so only after a MOVED reply.</remarks>
+/// <remarks>
+/// A request is resent if it certainly was not executed or is read-only; later reads are then resent too, because they must see its effect. A write whose reply
+/// was lost is never resent. Neither is a request that a later write of the same client may have overtaken, even on other keys: after <c>GET data</c>, <c>DEL
+/// lock</c>, a repeated GET could see a write of the lock's next holder. Requests to other shards always count as independent; requests to other slots of the
+/// same shard do so only after a MOVED reply.
+/// </remarks>
 internal sealed class RequestRecovery(RoutedClient client)
 {
     /// <summary>Retry limit for a read that keeps losing its connection: the read itself may be crashing the masters.</summary>
     private const int TimesLostMax = 3;
 
-    /// <summary>If a master refuses a blocking command this long after it was sent, the master must have accepted it at first. The retry timeout then starts anew, ignoring earlier refusals.</summary>
+    /// <summary>
+    /// If a master refuses a blocking command this long after it was sent, the master must have accepted it at first. The retry timeout then starts anew,
+    /// ignoring earlier refusals.
+    /// </summary>
     private const long AcceptedAfterMs = 500;
 
     private readonly Dictionary<ClientShardRoute, ShardRetryHistory> _lanes = [];
@@ -26,7 +34,10 @@ internal sealed class RequestRecovery(RoutedClient client)
         ? !request.IsQueued && (transaction.Effects & ~RequestEffects.Reads) != 0
         : request.Command.MayWrite;
 
-    /// <summary>Retries or fails the client's requests that a master refused or whose replies were lost. Returns true if one of them was refused more than once, in which case the retry should be delayed.</summary>
+    /// <summary>
+    /// Retries or fails the client's requests that a master refused or whose replies were lost. Returns true if one of them was refused more than once, in
+    /// which case the retry should be delayed.
+    /// </summary>
     public bool Run()
     {
         var sent = ListSent();
@@ -162,7 +173,8 @@ internal sealed class RequestRecovery(RoutedClient client)
 
     private bool DecideLost(Request request, bool isOvertaken)
     {
-        // Close the connection rather than send an error if a blocking command cannot be retried. Job queue workers treat an error as fatal or as an empty queue, but recover from a disconnect.
+        // Close the connection rather than send an error if a blocking command cannot be retried. Job queue workers treat an error as fatal or as an empty
+        // queue, but recover from a disconnect.
         if (request.IsStreaming || (request.Blocks && (client.IsLeaving || MayWrite(request) || !BlockingRequests.CanRepeat(client, request))))
         {
             return false;
@@ -205,7 +217,8 @@ internal sealed class RequestRecovery(RoutedClient client)
 
         if (request.State == RequestState.Lost)
         {
-            // A transaction whose reply was lost normally ends in a disconnect. But client libraries rerun the transaction after a disconnect, so one that must not run twice gets an error reply instead.
+            // A transaction whose reply was lost normally ends in a disconnect. But client libraries rerun the transaction after a disconnect, so one that must
+            // not run twice gets an error reply instead.
             if (transaction.StateChanges is not null
                 || (MayWrite(request) && (transaction.Effects & RequestEffects.Unrepeatable) != RequestEffects.Unrepeatable))
             {
@@ -233,7 +246,9 @@ internal sealed class RequestRecovery(RoutedClient client)
         return true;
     }
 
-    /// <summary>Answers a command inside MULTI that the master failed to queue. The router gives the reply that the next master would give, usually QUEUED.</summary>
+    /// <summary>
+    /// Answers a command inside MULTI that the master failed to queue. The router gives the reply that the next master would give, usually QUEUED.
+    /// </summary>
     private void Requeue(Request request, RoutedTransaction transaction)
     {
         if (transaction.Connection is { } connection && connection.OpenTransaction?.Transaction == transaction)
@@ -268,7 +283,10 @@ internal sealed class RequestRecovery(RoutedClient client)
 
     private ShardRetryHistory HistoryOf(ClientShardRoute lane) => _lanes.TryGetValue(lane, out var history) ? history : _lanes[lane] = new ShardRetryHistory();
 
-    /// <summary>What the router tracks per shard while it decides which of a client's requests to retry: the writes that follow the current request, and the earlier requests that will be retried.</summary>
+    /// <summary>
+    /// What the router tracks per shard while it decides which of a client's requests to retry: the writes that follow the current request, and the earlier
+    /// requests that will be retried.
+    /// </summary>
     private sealed class ShardRetryHistory
     {
         public bool HasWrite { get; set; }
@@ -279,7 +297,10 @@ internal sealed class RequestRecovery(RoutedClient client)
 
         public HashSet<int> RepeatedSlots { get; } = [];
 
-        /// <summary>Whether an earlier request that is being retried may affect the given read. If so, the read must be repeated too, so that it does not return older data than the retried request sees.</summary>
+        /// <summary>
+        /// Whether an earlier request that is being retried may affect the given read. If so, the read must be repeated too, so that it does not return older
+        /// data than the retried request sees.
+        /// </summary>
         public bool Precedes(Request read) => RepeatsAnySlot || RepeatedSlots.Contains(SlotOf(read));
     }
 }

@@ -51,7 +51,8 @@ internal sealed class RequestSender(RoutedClient client)
         client.Queue.Split(request);
         var command = request.Command;
 
-        // Before the router queues a transaction again on a master, it waits for the outstanding replies, which show whether the transaction has already failed.
+        // Before the router queues a transaction again on a master, it waits for the outstanding replies, which show whether the transaction has already
+        // failed.
         if (request.Transaction is not null && client.Lanes.InFlight > 0
             && (!ClientTransactions.Continues(request, own) || request is { IsQueued: false, Transaction.IsBrokenElsewhere: true }))
         {
@@ -124,7 +125,10 @@ internal sealed class RequestSender(RoutedClient client)
         client.Replies.Answer(request, default);
     }
 
-    /// <summary>Sets or clears CLIENT CACHING on a master connection before a request is sent. The flag must apply to the client's next command, whichever shard gets it, and must not stay set for a later command.</summary>
+    /// <summary>
+    /// Sets or clears CLIENT CACHING on a master connection before a request is sent. The flag must apply to the client's next command, whichever shard gets
+    /// it, and must not stay set for a later command.
+    /// </summary>
     private void SetCaching(Request request, DedicatedConnection own)
     {
         if (client.State.CachingWord is not { } word)

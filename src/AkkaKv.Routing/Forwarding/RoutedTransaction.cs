@@ -31,7 +31,9 @@ internal sealed class RoutedTransaction(TransactionWatch? watch)
     /// <summary>The hash slot of the transaction's keys so far.</summary>
     public int Slot { get; set; } = watch?.Slot ?? Request.NoSlot;
 
-    /// <summary>The hash slot of the first key among the transaction's commands that had already arrived at MULTI. It selects the shard until a key has been queued.</summary>
+    /// <summary>
+    /// The hash slot of the first key among the transaction's commands that had already arrived at MULTI. It selects the shard until a key has been queued.
+    /// </summary>
     public int ExpectedSlot { get; set; } = Request.NoSlot;
 
     /// <summary>The connection to a master on which the transaction was last queued.</summary>

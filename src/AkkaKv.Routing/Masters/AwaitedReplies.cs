@@ -3,7 +3,9 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Masters;
 
-/// <summary>A request sent to a master that has not replied yet. It is either a client's request, or the router's own request with a callback for the reply.</summary>
+/// <summary>
+/// A request sent to a master that has not replied yet. It is either a client's request, or the router's own request with a callback for the reply.
+/// </summary>
 internal readonly record struct AwaitedReply(Request? Request, Action<RespValue>? OnReply, int Frames);
 
 /// <summary>The requests on a connection that the master has not answered, in order.</summary>
@@ -11,7 +13,10 @@ internal sealed class AwaitedReplies
 {
     private readonly Queue<AwaitedReply> _sent = new();
 
-    /// <summary>When a group of pipelined requests at the head of the queue is split, its individual requests go here. Their replies are due before those of all other requests.</summary>
+    /// <summary>
+    /// When a group of pipelined requests at the head of the queue is split, its individual requests go here. Their replies are due before those of all other
+    /// requests.
+    /// </summary>
     private readonly Queue<AwaitedReply> _members = new();
 
     public int Count => _members.Count + _sent.Count;
@@ -24,7 +29,10 @@ internal sealed class AwaitedReplies
 
     public AwaitedReply Dequeue() => Front.Dequeue();
 
-    /// <summary>If the oldest unanswered request is a <see cref="PipelinedRequestGroup"/>, splits it into its individual requests, so that their replies are handled one by one.</summary>
+    /// <summary>
+    /// If the oldest unanswered request is a <see cref="PipelinedRequestGroup"/>, splits it into its individual requests, so that their replies are handled one
+    /// by one.
+    /// </summary>
     public void SplitFirst()
     {
         if (!TryPeek(out var first) || first.Request is not { Count: > 1 and var count } member)

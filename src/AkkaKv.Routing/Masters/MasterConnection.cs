@@ -18,7 +18,10 @@ internal enum ConnectionState
     Closed,
 }
 
-/// <summary>A router's connection to a master. It begins with a handshake, and then matches each reply to its request, which came from a client or from the router itself.</summary>
+/// <summary>
+/// A router's connection to a master. It begins with a handshake, and then matches each reply to its request, which came from a client or from the router
+/// itself.
+/// </summary>
 internal abstract class MasterConnection(RoutedShard shard, MasterAddress address) : RouterEndpoint
 {
     private readonly AwaitedReplies _awaited = new();
@@ -37,7 +40,9 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     public IRouterSocket? Socket { get; private set; }
 
-    /// <summary>The master's run id if the master trusts this router. Null if the master is Redis or an earlier release, or if this router lacks the cluster's secret.</summary>
+    /// <summary>
+    /// The master's run id if the master trusts this router. Null if the master is Redis or an earlier release, or if this router lacks the cluster's secret.
+    /// </summary>
     public string? RunId { get; private set; }
 
     public bool IsTrusted => RunId is not null;
@@ -73,7 +78,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>The client id that the master is to give this connection.</summary>
     protected abstract long Id { get; }
 
-    /// <summary>The arguments that describe the client to the master: the client's address, the router's address, and the age of the client's connection in ms. Empty addresses mean that many clients share this connection.</summary>
+    /// <summary>
+    /// The arguments that describe the client to the master: the client's address, the router's address, and the age of the client's connection in ms. Empty
+    /// addresses mean that many clients share this connection.
+    /// </summary>
     protected virtual string[] Origin => ["", "", "0"];
 
     protected virtual bool OffersProof => !shard.RejectsProof;
@@ -226,7 +234,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     {
     }
 
-    /// <summary>Sends the master the commands that set up the connection's state for later requests. The connection is ready once all of these commands have been answered.</summary>
+    /// <summary>
+    /// Sends the master the commands that set up the connection's state for later requests. The connection is ready once all of these commands have been
+    /// answered.
+    /// </summary>
     protected abstract void Introduce();
 
     protected virtual void OnTrusted(bool wasDismissed, bool isReplica)
@@ -243,7 +254,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>Handles a complete RESP frame if it is a push message. Returns whether it was one.</summary>
     protected virtual bool TryTakePush(ReadOnlySpan<byte> frame) => false;
 
-    /// <summary>Passes the master's replies for a group of pipelined requests to the client in one piece. Returns false and consumes no bytes unless the group is first in the client's queue and all its replies have arrived without an error.</summary>
+    /// <summary>
+    /// Passes the master's replies for a group of pipelined requests to the client in one piece. Returns false and consumes no bytes unless the group is first
+    /// in the client's queue and all its replies have arrived without an error.
+    /// </summary>
     private bool TryAnswerGroup(Request group, ReadOnlySpan<byte> bytes, ref int position)
     {
         var client = group.Lane!.Client;
@@ -376,14 +390,18 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
                 return;
             }
 
-            // Send the commands that set up the connection without waiting for the reply to the router's authentication. If authentication fails, those commands fail too, and the connection is closed.
+            // Send the commands that set up the connection without waiting for the reply to the router's authentication. If authentication fails, those
+            // commands fail too, and the connection is closed.
             Ask(trust.View, OnProofAnswered);
         }
 
         BeginIntroduction();
     }
 
-    /// <summary>Handles the master's reply to the router's first authentication attempt during a rotation of the cluster secret. The commands that set up the connection are sent only after this reply, so that the same connection can first retry with the previous secret.</summary>
+    /// <summary>
+    /// Handles the master's reply to the router's first authentication attempt during a rotation of the cluster secret. The commands that set up the connection
+    /// are sent only after this reply, so that the same connection can first retry with the previous secret.
+    /// </summary>
     private void OnFirstProofAnswered(RespValue reply, string previous)
     {
         if (reply.IsError && reply.Text.StartsWith("WRONGPASS", StringComparison.Ordinal))

@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Routing.Masters;
 
-/// <summary>The serving state that a master reports to a router, after its <see cref="MasterSettings"/> in the reply to CLIENT ROUTED REPORT. Masters of earlier releases omit it, in which case all flags are false.</summary>
+/// <summary>
+/// The serving state that a master reports to a router, after its <see cref="MasterSettings"/> in the reply to CLIENT ROUTED REPORT. Masters of earlier
+/// releases omit it, in which case all flags are false.
+/// </summary>
 /// <param name="RefusesAll">The master serves neither reads nor writes.</param>
 /// <param name="TakesWrites">Whether the master accepts writes: it has its lease and reaches a majority of its quorum, where these are required.</param>
 /// <param name="IsOpen">Clients may send every command without a login.</param>

@@ -70,10 +70,15 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public bool IsHandingOver => loop.NowMs < _handoverUntilMs;
 
-    /// <summary>Whether the shard's master changed so recently that the router may still delay requests until pub/sub clients have resubscribed at the new master.</summary>
+    /// <summary>
+    /// Whether the shard's master changed so recently that the router may still delay requests until pub/sub clients have resubscribed at the new master.
+    /// </summary>
     public bool AwaitsSubscribers => loop.NowMs < _resubscribeUntilMs;
 
-    /// <summary>Whether requests may be sent to the shard. False while the router delays requests during a planned failover, or until pub/sub clients have resubscribed at the new master so that they miss no messages.</summary>
+    /// <summary>
+    /// Whether requests may be sent to the shard. False while the router delays requests during a planned failover, or until pub/sub clients have resubscribed
+    /// at the new master so that they miss no messages.
+    /// </summary>
     public bool TakesRequests => !IsHandingOver && (!AwaitsSubscribers || !loop.Common.IsResubscribing);
 
     public void Update(MasterAddress? master, bool isReportedDown, bool hasSlots, bool isInUse)
@@ -151,7 +156,9 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         (RejectsProof, _proofRetryAtMs) = (true, loop.NowMs + ProofRetryMs);
     }
 
-    /// <summary>Called when a master that had rejected the router's cluster secret accepts it on a new connection. Clients keep their existing connections.</summary>
+    /// <summary>
+    /// Called when a master that had rejected the router's cluster secret accepts it on a new connection. Clients keep their existing connections.
+    /// </summary>
     public void OnProofAccepted()
     {
         RejectsProof = false;

@@ -11,7 +11,9 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
 
     private readonly List<RoutedShard> _shards = [];
 
-    /// <summary>For each hash slot, the time until which the slot's new owner may not yet know that the slot has moved to it. Null until a slot moves.</summary>
+    /// <summary>
+    /// For each hash slot, the time until which the slot's new owner may not yet know that the slot has moved to it. Null until a slot moves.
+    /// </summary>
     private long[]? _arrivesUntilMs;
     private long _anyArrivesUntilMs = long.MinValue;
 

@@ -30,7 +30,9 @@ internal sealed class SharedConnection(RoutedShard shard, MasterAddress address,
 
     public long UsedAtMs { get; set; } = shard.Loop.NowMs;
 
-    /// <summary>Whether the router can discard this shared connection to a master: it has been idle too long, or it is closed and no retry delay is running.</summary>
+    /// <summary>
+    /// Whether the router can discard this shared connection to a master: it has been idle too long, or it is closed and no retry delay is running.
+    /// </summary>
     public bool IsObsolete => State == ConnectionState.Closed ? WasReady || Loop.NowMs - UsedAtMs >= RetryMs : IsIdle && Loop.NowMs - UsedAtMs >= UnusedMaxMs;
 
     protected override long Id { get; } = shard.Loop.Host.NextClientId();

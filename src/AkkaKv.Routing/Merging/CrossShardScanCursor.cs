@@ -47,7 +47,9 @@ internal readonly record struct CrossShardScanCursor(int Shard, int Era, ulong P
         return Era == EraOf(map) ? null : new CrossShardScanCursor(-1, EraOf(map), 0).NextShard(map);
     }
 
-    /// <summary>Derives a short tag from the slot map's version, for embedding in a SCAN cursor. The tag is never zero, so a cursor in the middle of a scan is never 0.</summary>
+    /// <summary>
+    /// Derives a short tag from the slot map's version, for embedding in a SCAN cursor. The tag is never zero, so a cursor in the middle of a scan is never 0.
+    /// </summary>
     private static int EraOf(SlotMap map) => 1 + (int)(map.Version % ((1 << EraBits) - 1));
 
     private ulong ToNumber() => (Position << (ShardBits + EraBits)) | ((ulong)Era << ShardBits) | (uint)Shard;

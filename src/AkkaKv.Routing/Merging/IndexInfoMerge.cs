@@ -6,7 +6,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Routing.Merging;
 
-/// <summary>Merges the FT.INFO replies of several masters, using the first reply as a template and combining the statistics of all. Entries keep their order and types, because some clients read them by position.</summary>
+/// <summary>
+/// Merges the FT.INFO replies of several masters, using the first reply as a template and combining the statistics of all. Entries keep their order and types,
+/// because some clients read them by position.
+/// </summary>
 internal static class IndexInfoMerge
 {
     /// <summary>

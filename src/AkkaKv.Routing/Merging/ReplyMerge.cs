@@ -30,7 +30,8 @@ internal static class ReplyMerge
 
         if (by == ReplyMergeMode.IndexInfo && replies.Find(IsUnknownIndex) is { } unknown && !replies.TrueForAll(IsError))
         {
-            // Keep the usual "Unknown index name" prefix. A client that recognises the error then sends FT.CREATE, which creates the search index on the shards that lack it.
+            // Keep the usual "Unknown index name" prefix. A client that recognises the error then sends FT.CREATE, which creates the search index on the shards
+            // that lack it.
             output.Write([.. unknown.Span[..^2], .. " at some shards only; repeat the command that created or dropped it through the router\r\n"u8]);
             return;
         }
@@ -144,7 +145,10 @@ internal static class ReplyMerge
         elements.ForEach(element => output.Write(element.Span));
     }
 
-    /// <summary>Merges FT._LIST replies by keeping only the search indexes that all shards have. If an FT.CREATE reached only some shards, a client then sees the index as missing and creates it again, which completes it.</summary>
+    /// <summary>
+    /// Merges FT._LIST replies by keeping only the search indexes that all shards have. If an FT.CREATE reached only some shards, a client then sees the index
+    /// as missing and creates it again, which completes it.
+    /// </summary>
     private static void WriteCommonElements(List<ByteBuffer> replies, ByteBuffer output)
     {
         var common = replies.Select(reply => Slices(reply).Select(element => Encoding.Latin1.GetString(element.Span)))
@@ -163,7 +167,10 @@ internal static class ReplyMerge
         }
     }
 
-    /// <summary>Merges the shards' CLIENT LIST replies. A blocked client appears both at the shard where it is blocked and at the shard where it logged in; keep the line that shows it as blocked, which has more detail.</summary>
+    /// <summary>
+    /// Merges the shards' CLIENT LIST replies. A blocked client appears both at the shard where it is blocked and at the shard where it logged in; keep the
+    /// line that shows it as blocked, which has more detail.
+    /// </summary>
     private static string ListClients(List<ByteBuffer> replies) => string.Concat(replies
         .SelectMany(reply => ReadText(reply).Split('\n', StringSplitOptions.RemoveEmptyEntries))
         .Select(line => (Line: line, Fields: line.Split(' ')))

@@ -7,7 +7,9 @@ internal sealed class ByteBuffer(int keptMax = ByteBuffer.UsualKeptMax) : IBuffe
 {
     public const int UsualKeptMax = 256;
 
-    /// <summary>The largest array size, in bytes, to rent from the shared pool. Larger arrays bypass the pool, because it would keep them alive for too long.</summary>
+    /// <summary>
+    /// The largest array size, in bytes, to rent from the shared pool. Larger arrays bypass the pool, because it would keep them alive for too long.
+    /// </summary>
     private const int PooledMax = 1024 * 1024;
 
     public byte[] Array { get; private set; } = [];

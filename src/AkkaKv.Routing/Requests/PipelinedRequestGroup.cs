@@ -2,20 +2,32 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Routing.Requests;
 
-/// <summary>In an unsharded cluster, the router combines the simple requests at the start of a pipeline into one <see cref="Request"/>, and so routes them only once. The group stays intact only if it is sent on a shared connection and its replies arrive together, without an error, while it is at the head of the client's queue. Otherwise <see cref="Clients.RequestQueue.Split"/> splits it into single requests.</summary>
+/// <summary>
+/// In an unsharded cluster, the router combines the simple requests at the start of a pipeline into one <see cref="Request"/>, and so routes them only once.
+/// The group stays intact only if it is sent on a shared connection and its replies arrive together, without an error, while it is at the head of the client's
+/// queue. Otherwise <see cref="Clients.RequestQueue.Split"/> splits it into single requests.
+/// </summary>
 /// <param name="Count">The number of requests in the group.</param>
 /// <param name="Length">The total size of the group's requests in bytes.</param>
 /// <param name="Command">The command by which the group is routed: a write command, if the group has one.</param>
 /// <param name="Last">The command of the group's last request.</param>
 internal readonly record struct PipelinedRequestGroup(int Count, int Length, RoutedCommand Command, RoutedCommand Last)
 {
-    /// <summary>The maximum number of pipelined requests that the router forwards as one group. It must not exceed the number of requests that any client is always allowed to have in flight on a shared connection.</summary>
+    /// <summary>
+    /// The maximum number of pipelined requests that the router forwards as one group. It must not exceed the number of requests that any client is always
+    /// allowed to have in flight on a shared connection.
+    /// </summary>
     public const int CountMax = Clients.ClientLimits.WindowMin;
 
-    /// <summary>The maximum size in bytes of a group of pipelined requests. It is far below any configurable limit on request size, so those limits need no check for a group.</summary>
+    /// <summary>
+    /// The maximum size in bytes of a group of pipelined requests. It is far below any configurable limit on request size, so those limits need no check for a
+    /// group.
+    /// </summary>
     public const int BytesMax = 4 * 1024;
 
-    /// <summary>Finds the pipelined requests at the start of a client's input that can be forwarded as one group. Returns false if there are fewer than two.</summary>
+    /// <summary>
+    /// Finds the pipelined requests at the start of a client's input that can be forwarded as one group. Returns false if there are fewer than two.
+    /// </summary>
     public static bool TryFind(ReadOnlySpan<byte> input, out PipelinedRequestGroup group)
     {
         input = input[..Math.Min(input.Length, BytesMax)];

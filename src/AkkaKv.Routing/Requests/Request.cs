@@ -49,7 +49,10 @@ internal sealed class Request(bool isForGroups = false)
 
     public bool IsForGroups => isForGroups;
 
-    /// <summary>The bytes of memory accounted to the request, excluding its reply. For a group of pipelined requests the whole buffer counts, because it may be much larger than its content.</summary>
+    /// <summary>
+    /// The bytes of memory accounted to the request, excluding its reply. For a group of pipelined requests the whole buffer counts, because it may be much
+    /// larger than its content.
+    /// </summary>
     public int HeldBytes => (isForGroups ? Bytes.Array.Length : Bytes.Length) + (Count * Overhead);
 
     /// <summary>The request's buffered reply; empty if the reply went straight to the client.</summary>
@@ -152,6 +155,9 @@ internal sealed class OptionalRequestState
     /// <summary>The deadline of a blocking request; null until it is sent.</summary>
     public long? WaitsUntilMs { get; set; }
 
-    /// <summary>A copy of the XREAD request in which each <c>$</c> is replaced by the stream id that it stood for when the request was first sent; null if those ids are not known.</summary>
+    /// <summary>
+    /// A copy of the XREAD request in which each <c>$</c> is replaced by the stream id that it stood for when the request was first sent; null if those ids are
+    /// not known.
+    /// </summary>
     public OwnedArguments? Resolved { get; set; }
 }

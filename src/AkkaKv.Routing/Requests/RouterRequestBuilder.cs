@@ -15,7 +15,9 @@ internal static class RouterRequestBuilder
     /// <summary>Builds a CLIENT ROUTED request that carries another request in its arguments.</summary>
     public static OwnedArguments Routed(string verb, in Arguments request) => new([.. Routed(verb).View.ToList(), .. request.ToList()]);
 
-    /// <summary>Builds the request with which the router logs a connection in as a user that another master authenticated <paramref name="ageMs"/> milliseconds ago.</summary>
+    /// <summary>
+    /// Builds the request with which the router logs a connection in as a user that another master authenticated <paramref name="ageMs"/> milliseconds ago.
+    /// </summary>
     public static OwnedArguments LogIn(string user, bool hasPassword, long ageMs) => Routed("USER", user, Number(ageMs), hasPassword ? "PASSWORD" : "NOPASS");
 
     public static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);

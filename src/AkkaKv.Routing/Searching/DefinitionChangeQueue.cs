@@ -36,7 +36,9 @@ internal sealed class DefinitionChangeQueue
         }
     }
 
-    /// <summary>Removes a request from the queue of index definition changes. If it was at the head, returns the client that is next in line; otherwise null.</summary>
+    /// <summary>
+    /// Removes a request from the queue of index definition changes. If it was at the head, returns the client that is next in line; otherwise null.
+    /// </summary>
     public RoutedClient? Leave(LinkedListNode<QueuedDefinitionChange> node, long nowMs)
     {
         lock (_gate)

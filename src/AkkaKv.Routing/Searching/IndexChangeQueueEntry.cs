@@ -21,7 +21,10 @@ internal sealed class IndexChangeQueueEntry(RoutedClient client)
 
     private DefinitionChangeQueue Line => Loop.Common.Changes;
 
-    /// <summary>Returns whether the request may run now. Requests that change search index definitions run one at a time: while other clients are queued ahead, the request is checked again later, and fails if the queue stays stuck for too long.</summary>
+    /// <summary>
+    /// Returns whether the request may run now. Requests that change search index definitions run one at a time: while other clients are queued ahead, the
+    /// request is checked again later, and fails if the queue stays stuck for too long.
+    /// </summary>
     public bool TryTake(Request request)
     {
         var isFlush = request.Command.Name is "flushall" or "flushdb";
@@ -62,7 +65,8 @@ internal sealed class IndexChangeQueueEntry(RoutedClient client)
             return;
         }
 
-        // Wake the next client in the queue only if it belongs to this thread's event loop. A client of another loop must not be touched from here; it checks the queue itself on its next timer tick.
+        // Wake the next client in the queue only if it belongs to this thread's event loop. A client of another loop must not be touched from here; it checks
+        // the queue itself on its next timer tick.
         if (Line.Leave(_node, Loop.NowMs) is { } next && next.Loop == Loop)
         {
             next.Review();

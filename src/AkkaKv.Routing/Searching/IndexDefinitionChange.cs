@@ -7,7 +7,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Routing.Searching;
 
-/// <summary>Applies FT.CREATE, FT.ALTER, FT.DROPINDEX or an alias change to the whole cluster: the router sends it to the first shard, and then to all the others.</summary>
+/// <summary>
+/// Applies FT.CREATE, FT.ALTER, FT.DROPINDEX or an alias change to the whole cluster: the router sends it to the first shard, and then to all the others.
+/// </summary>
 /// <remarks>
 /// <para>
 /// A master answers three values: the slots that it owns, whether the change was in effect already, and its usual reply. The client gets an error such as
@@ -34,10 +36,16 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
     /// <summary>Whether a shard's reply was lost, so that the shard may or may not have applied the index definition change.</summary>
     private bool _isInDoubt;
 
-    /// <summary>Whether a shard rejected the index definition change because it conflicts with the shard's own definitions, as opposed to the shard being temporarily unable to write.</summary>
+    /// <summary>
+    /// Whether a shard rejected the index definition change because it conflicts with the shard's own definitions, as opposed to the shard being temporarily
+    /// unable to write.
+    /// </summary>
     private bool _isRejected;
 
-    /// <summary>A shard that is down and must come back before the index definition change is sent to any shard. Null if there is none, or if a shard may already have applied the change.</summary>
+    /// <summary>
+    /// A shard that is down and must come back before the index definition change is sent to any shard. Null if there is none, or if a shard may already have
+    /// applied the change.
+    /// </summary>
     public override RoutedShard? AwaitedShard =>
         !IsAccepted && !_isInDoubt ? Shards.All.FirstOrDefault(shard => shard is { HasSlots: true, IsUp: false }) : null;
 
@@ -61,7 +69,8 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
         }
         else if (IsComplete)
         {
-            // If the first shard's reply was lost and the command was retried, the other shards' replies show whether the index change had already been made before this request. With only one shard that cannot be known, so answer OK.
+            // If the first shard's reply was lost and the command was retried, the other shards' replies show whether the index change had already been made
+            // before this request. With only one shard that cannot be known, so answer OK.
             Client.Replies.Answer(Request, _success ?? (_isInDoubt && _done.Count == 1 ? "+OK\r\n"u8 : _repetition));
         }
         else if (!ListOwners().TrueForAll(_done.Contains))

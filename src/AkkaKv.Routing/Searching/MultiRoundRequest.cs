@@ -15,7 +15,9 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
     /// </summary>
     protected const long DisagreementMs = 1_000;
 
-    /// <summary>A multi-shard request is attempted at least this many times, because one slow round trip could otherwise use up the whole retry timeout.</summary>
+    /// <summary>
+    /// A multi-shard request is attempted at least this many times, because one slow round trip could otherwise use up the whole retry timeout.
+    /// </summary>
     private const int AttemptsMin = 3;
 
     /// <summary>
@@ -29,7 +31,9 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
     /// <summary>Whether all shards have answered the current round, and the next round is due.</summary>
     public bool IsRoundOver { get; private set; } = true;
 
-    /// <summary>A shard that must be available before this round's sub-requests are sent, even though none of them goes to it; null if there is no such shard.</summary>
+    /// <summary>
+    /// A shard that must be available before this round's sub-requests are sent, even though none of them goes to it; null if there is no such shard.
+    /// </summary>
     public virtual RoutedShard? AwaitedShard => null;
 
     protected RoutedClient Client => client;
@@ -44,7 +48,10 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
     /// <summary>The shard of each sub-request. Kept here because a sub-request that the router has answered itself no longer refers to its shard.</summary>
     protected List<RoutedShard> Asked { get; } = [];
 
-    /// <summary>Replaces the per-shard sub-requests with those of the next round trip, or rebuilds the current ones after a slot map change. No sub-request may be in flight.</summary>
+    /// <summary>
+    /// Replaces the per-shard sub-requests with those of the next round trip, or rebuilds the current ones after a slot map change. No sub-request may be in
+    /// flight.
+    /// </summary>
     public void ReplaceParts()
     {
         var parts = request.Details!.Parts ??= [];

@@ -10,7 +10,9 @@ namespace AkkaKv.Routing.Searching;
 /// <param name="Fingerprint">Identifies the index definition; empty if the master does not have the index.</param>
 /// <param name="NextStage">The name of the next stage of the distributed search query; <paramref name="Payload"/> is that stage's input.</param>
 /// <param name="Slots">The slots that were searched.</param>
-/// <param name="Payload">The result of this stage of the search query, or an error, in RESP. The memory is valid until the router releases its request to the shard.</param>
+/// <param name="Payload">
+/// The result of this stage of the search query, or an error, in RESP. The memory is valid until the router releases its request to the shard.
+/// </param>
 internal sealed record ShardQueryReply(string Fingerprint, string NextStage, List<SlotRange> Slots, ReadOnlyMemory<byte> Payload)
 {
     public bool IsError => RouterErrors.IsError(Payload.Span);

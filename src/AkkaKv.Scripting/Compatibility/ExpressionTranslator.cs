@@ -12,10 +12,16 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     /// <summary>The name, in translated code, of the function that prepares an operand of <c>..</c>.</summary>
     public const string OperandFunction = "__operand";
 
-    /// <summary>The name of the helper function that replaces the <c>#</c> operator in translated Lua code, if the script may use metatables that Lua 5.4 treats differently from 5.1.</summary>
+    /// <summary>
+    /// The name of the helper function that replaces the <c>#</c> operator in translated Lua code, if the script may use metatables that Lua 5.4 treats
+    /// differently from 5.1.
+    /// </summary>
     public const string LengthFunction = "__length";
 
-    /// <summary>The name of the helper function that replaces comparison operators in translated Lua code, if the script may use metatables that Lua 5.4 treats differently from 5.1.</summary>
+    /// <summary>
+    /// The name of the helper function that replaces comparison operators in translated Lua code, if the script may use metatables that Lua 5.4 treats
+    /// differently from 5.1.
+    /// </summary>
     public const string CompareFunction = "__compare";
 
     private const int UnaryPriority = 8;
@@ -84,7 +90,8 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
             int rightStart = tokens.Current.Start;
             ParsedExpressionInfo right = Subexpression(priorities.Right);
 
-            // Wrap the right operand of ".." in the call that formats numbers as Lua 5.1 does, unless it is itself a concatenation, whose operands are already wrapped.
+            // Wrap the right operand of ".." in the call that formats numbers as Lua 5.1 does, unless it is itself a concatenation, whose operands are already
+            // wrapped.
             if (isConcatenation && !right.IsConcatenation)
             {
                 Wrap(rightStart, tokens.LastEnd, right);

@@ -293,7 +293,10 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
         }
     }
 
-    /// <summary>Skips the start of a Lua long bracket, such as <c>[==</c>. Returns the number of equals signs if a second <c>[</c> follows. Otherwise returns -1 if there were no equals signs, and less than -1 if there were.</summary>
+    /// <summary>
+    /// Skips the start of a Lua long bracket, such as <c>[==</c>. Returns the number of equals signs if a second <c>[</c> follows. Otherwise returns -1 if
+    /// there were no equals signs, and less than -1 if there were.
+    /// </summary>
     private int LongBracketLevel()
     {
         int start = _position++;

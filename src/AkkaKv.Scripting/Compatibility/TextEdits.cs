@@ -10,7 +10,10 @@ internal sealed class TextEdits
     /// <summary>Puts <paramref name="text"/> before the byte at <paramref name="position"/>.</summary>
     public void Insert(int position, string text) => _edits.Add(new SourceTextEdit(position, position, text, _edits.Count));
 
-    /// <summary>Like <see cref="Insert"/>, but the new text goes in front of any text already inserted at the same position. Used to put an outer wrapper around code that may already have one.</summary>
+    /// <summary>
+    /// Like <see cref="Insert"/>, but the new text goes in front of any text already inserted at the same position. Used to put an outer wrapper around code
+    /// that may already have one.
+    /// </summary>
     public void InsertOutside(int position, string text) => _edits.Add(new SourceTextEdit(position, position, text, -_edits.Count));
 
     /// <summary>Replaces the source bytes from <paramref name="start"/> up to, but excluding, <paramref name="end"/>.</summary>

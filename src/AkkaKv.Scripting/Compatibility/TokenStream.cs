@@ -1,6 +1,8 @@
 namespace AkkaKv.Scripting.Compatibility;
 
-/// <summary>The tokens of a Lua script, which the script translator reads in order. An unexpected token produces the same error message as in Lua 5.1.</summary>
+/// <summary>
+/// The tokens of a Lua script, which the script translator reads in order. An unexpected token produces the same error message as in Lua 5.1.
+/// </summary>
 internal sealed class TokenStream
 {
     /// <summary>How deep expressions and blocks may nest, as in Lua 5.1.</summary>

@@ -3,7 +3,10 @@ namespace AkkaKv.Scripting.Compatibility;
 /// <summary>Detects Lua libraries that use Valkey's global variable <c>server</c>, which Redis does not have.</summary>
 public static class ValkeyServerGlobalDetector
 {
-    /// <summary>Whether a Lua function library uses Valkey's global variable <c>server</c>, not counting the portable idiom <c>redis or server</c>. False if the text is not a valid library.</summary>
+    /// <summary>
+    /// Whether a Lua function library uses Valkey's global variable <c>server</c>, not counting the portable idiom <c>redis or server</c>. False if the text is
+    /// not a valid library.
+    /// </summary>
     public static bool IsNeededBy(byte[] library)
     {
         int firstLineEnd = Array.IndexOf(library, (byte)'\n');

@@ -125,7 +125,9 @@ internal static unsafe partial class LuaNative
     [SuppressGCTransition]
     private static partial byte* ReadString(nint state, int index, nuint* length);
 
-    /// <summary>Gets the bytes of a Lua value like <see cref="ToBytes"/>. Use it only if the value is known to be a string, so that Lua allocates nothing.</summary>
+    /// <summary>
+    /// Gets the bytes of a Lua value like <see cref="ToBytes"/>. Use it only if the value is known to be a string, so that Lua allocates nothing.
+    /// </summary>
     public static ReadOnlySpan<byte> BytesOfString(nint state, int index)
     {
         nuint length;
@@ -196,7 +198,9 @@ internal static unsafe partial class LuaNative
     [LibraryImport(Library, EntryPoint = "lua_rawset")]
     public static partial void RawSet(nint state, int table);
 
-    /// <summary>Sets a Lua array element like <see cref="RawSetIndex"/>. Use it only if the table was created with room for that element, so that Lua allocates nothing.</summary>
+    /// <summary>
+    /// Sets a Lua array element like <see cref="RawSetIndex"/>. Use it only if the table was created with room for that element, so that Lua allocates nothing.
+    /// </summary>
     [LibraryImport(Library, EntryPoint = "lua_rawseti")]
     [SuppressGCTransition]
     public static partial void SetReservedIndex(nint state, int table, long index);
@@ -228,7 +232,10 @@ internal static unsafe partial class LuaNative
     [LibraryImport(Library, EntryPoint = "luaL_unref")]
     public static partial void Unreference(nint state, int table, int reference);
 
-    /// <summary>The pointer-sized area that Lua reserves for the host in front of each lua_State (lua_getextraspace). A new coroutine starts with a copy of the main state's area.</summary>
+    /// <summary>
+    /// The pointer-sized area that Lua reserves for the host in front of each lua_State (lua_getextraspace). A new coroutine starts with a copy of the main
+    /// state's area.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ref nint ExtraSpace(nint state) => ref ((nint*)state)[-1];
 

@@ -83,7 +83,10 @@ internal static unsafe class HostFunctions
         }
     }
 
-    /// <summary>Runs a Lua library function with the same exception handling as <see cref="Guard"/>. On success Lua receives nil followed by the results; after a <see cref="LuaErrorException"/> it receives the error message.</summary>
+    /// <summary>
+    /// Runs a Lua library function with the same exception handling as <see cref="Guard"/>. On success Lua receives nil followed by the results; after a
+    /// <see cref="LuaErrorException"/> it receives the error message.
+    /// </summary>
     public static int GuardLibrary(nint state, delegate*<LuaRuntime, nint, int> body)
     {
         LuaRuntime runtime = LuaRuntime.Of(state);

@@ -397,7 +397,9 @@ public sealed class LuaRuntime : IDisposable
         Collect(_state, CollectorGenerational, 0, 0, 0);
     }
 
-    /// <summary>Adds a placeholder for a script's global variable to the table on top of the Lua stack. Returns a Lua registry reference to the variable's name.</summary>
+    /// <summary>
+    /// Adds a placeholder for a script's global variable to the table on top of the Lua stack. Returns a Lua registry reference to the variable's name.
+    /// </summary>
     private int ReserveGlobal(ReadOnlySpan<byte> name)
     {
         PushBytes(_state, name);

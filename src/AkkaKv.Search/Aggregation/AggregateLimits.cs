@@ -12,7 +12,9 @@ internal static class AggregateLimits
     /// <summary>The maximum number of arguments in all LOAD, APPLY, FILTER, GROUPBY, REDUCE, SORTBY and LIMIT clauses together.</summary>
     public const int PipelineWordsMax = 8192;
 
-    /// <summary>The maximum total size in bytes of FT.AGGREGATE's pipeline arguments. It is limited because the request is parsed without yielding to other clients.</summary>
+    /// <summary>
+    /// The maximum total size in bytes of FT.AGGREGATE's pipeline arguments. It is limited because the request is parsed without yielding to other clients.
+    /// </summary>
     public const int PipelineBytesMax = 1024 * 1024;
 
     /// <summary>The maximum size of a RANDOM_SAMPLE, as in Redis.</summary>

@@ -11,7 +11,10 @@ namespace AkkaKv.Search.Aggregation;
 /// <param name="pipeline">The pipeline that produced the rows.</param>
 /// <param name="rows">The finished rows in reply order.</param>
 /// <param name="total">The number of results before any LIMIT.</param>
-/// <param name="isCounted">Whether Redis would know the total number of results before it starts replying to this aggregation. If not, Redis streams the rows and reports as the total the number of rows seen so far, which in RESP2 is at most 1.</param>
+/// <param name="isCounted">
+/// Whether Redis would know the total number of results before it starts replying to this aggregation. If not, Redis streams the rows and reports as the total
+/// the number of rows seen so far, which in RESP2 is at most 1.
+/// </param>
 internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long total, bool isCounted)
 {
     private const int ValueUnits = 4;

@@ -6,7 +6,11 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Aggregation;
 
 /// <summary>The open cursors of FT.AGGREGATE on one server. A cursor holds finished rows, so later writes do not change what it returns.</summary>
-/// <remarks>Cursor ids are below 2^31, as in Redis, because Redis.OM stores them in 32 bits. The lowest 14 bits are one of this shard's hash slots, so that the router can find the shard. The remaining bits count up from a random start, so an id from before a restart or from another node is unlikely to match an open cursor.</remarks>
+/// <remarks>
+/// Cursor ids are below 2^31, as in Redis, because Redis.OM stores them in 32 bits. The lowest 14 bits are one of this shard's hash slots, so that the router
+/// can find the shard. The remaining bits count up from a random start, so an id from before a restart or from another node is unlikely to match an open
+/// cursor.
+/// </remarks>
 /// <param name="randomSeed">The seed for cursor ids, which must differ between nodes and between starts.</param>
 public sealed class CursorTable(ulong randomSeed)
 {
@@ -72,7 +76,10 @@ public sealed class CursorTable(ulong randomSeed)
         Close(Find(id, indexName, user) ?? throw new SearchException("Cursor does not exist"));
     }
 
-    /// <summary>Closes the cursors that have been idle for too long. Call it several times a second, because a cursor's idle time only starts at the first call of this method after the cursor was last used.</summary>
+    /// <summary>
+    /// Closes the cursors that have been idle for too long. Call it several times a second, because a cursor's idle time only starts at the first call of this
+    /// method after the cursor was last used.
+    /// </summary>
     public void ExpireIdle(long nowMs)
     {
         foreach (Cursor cursor in _open.Values)
@@ -95,7 +102,10 @@ public sealed class CursorTable(ulong randomSeed)
         }
     }
 
-    /// <summary>Writes the first batch of rows, and opens a cursor if more remain. The cursor is opened only at the very end, so an abandoned query leaves no cursor behind.</summary>
+    /// <summary>
+    /// Writes the first batch of rows, and opens a cursor if more remain. The cursor is opened only at the very end, so an abandoned query leaves no cursor
+    /// behind.
+    /// </summary>
     internal IEnumerable<WorkStep> Open(AggregateResult result, CursorOptions options, QueryScope scope)
     {
         ReplyWriter reply = scope.Reply;

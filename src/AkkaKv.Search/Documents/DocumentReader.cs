@@ -27,7 +27,8 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
     private const int ValueOverheadBytes = 64;
     private const int LookupUnits = 8;
 
-    // The fixed part of the work budget for evaluating JSON paths on one document, worth about two milliseconds. The full budget adds enough for a few passes over the document.
+    // The fixed part of the work budget for evaluating JSON paths on one document, worth about two milliseconds. The full budget adds enough for a few passes
+    // over the document.
     private const int PathStepsBase = 1 << 16;
     private const int PrintedBytesPerPathStep = 8;
 
@@ -45,7 +46,9 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
     /// <summary>Whether a reply contains all matches of a JSON path as an array, as in query dialect 3, instead of only the first match.</summary>
     public bool PrintsAllMatches { get; init; }
 
-    /// <summary>Opens a key so that its fields can be read. Returns false if the key is missing, has expired, or is not of the type that the search index covers.</summary>
+    /// <summary>
+    /// Opens a key so that its fields can be read. Returns false if the key is missing, has expired, or is not of the type that the search index covers.
+    /// </summary>
     public bool TryOpen(ReadOnlySpan<byte> key)
     {
         meter?.Add(LookupUnits);

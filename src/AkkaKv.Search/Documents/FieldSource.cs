@@ -32,6 +32,9 @@ internal sealed class FieldSource
     /// <summary>The hash field's name, or the JSON path's text.</summary>
     public byte[] Identifier { get; }
 
-    /// <summary>The compiled JSON path of the requested field. Null if the index is on hashes, or if the requested name is not a JSON path; as in Redis, such a name has no value in any JSON document.</summary>
+    /// <summary>
+    /// The compiled JSON path of the requested field. Null if the index is on hashes, or if the requested name is not a JSON path; as in Redis, such a name has
+    /// no value in any JSON document.
+    /// </summary>
     public JsonPath? Path { get; }
 }

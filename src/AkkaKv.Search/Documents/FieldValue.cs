@@ -22,7 +22,9 @@ internal enum FieldValueKind : byte
 /// <param name="Kind">The type of the field's value, which determines whether <c>Number</c> or <c>Text</c> holds it.</param>
 /// <param name="Number">The field's value, if numeric.</param>
 /// <param name="Text">The field's bytes, if the value is a text.</param>
-/// <param name="Printed">The text to show in a reply, if it differs from the field's value: all matches of a JSON path, or the exact digits of an integer that a double cannot hold.</param>
+/// <param name="Printed">
+/// The text to show in a reply, if it differs from the field's value: all matches of a JSON path, or the exact digits of an integer that a double cannot hold.
+/// </param>
 internal readonly record struct FieldValue(FieldValueKind Kind, double Number = 0, byte[]? Text = null, byte[]? Printed = null)
 {
     public static FieldValue Of(double number) => new(FieldValueKind.Number, number);

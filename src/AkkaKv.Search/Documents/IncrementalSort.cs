@@ -5,7 +5,9 @@ namespace AkkaKv.Search.Documents;
 /// <summary>A stable merge sort that can stop after any comparison.</summary>
 internal static class IncrementalSort
 {
-    /// <summary>Sorts <paramref name="items"/> incrementally as the returned iterator is advanced. Nothing else may use the list until the iterator has finished.</summary>
+    /// <summary>
+    /// Sorts <paramref name="items"/> incrementally as the returned iterator is advanced. Nothing else may use the list until the iterator has finished.
+    /// </summary>
     /// <param name="items">The list to sort in place.</param>
     /// <param name="compare">The comparison. When it compares long values, it adds their bytes to <paramref name="meter"/>.</param>
     /// <param name="meter">Counts the work done and decides when the sort yields; if null, a new meter is used.</param>

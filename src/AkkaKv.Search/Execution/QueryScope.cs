@@ -14,7 +14,10 @@ public sealed record QueryScope
     /// <summary>The slots to search; null for all.</summary>
     public SlotFilter? Slots { get; init; }
 
-    /// <summary>The full-text statistics of all shards, so that every shard computes relevance scores from the same numbers. If empty, the local index's statistics are used.</summary>
+    /// <summary>
+    /// The full-text statistics of all shards, so that every shard computes relevance scores from the same numbers. If empty, the local index's statistics are
+    /// used.
+    /// </summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Statistics { get; init; } = [];
 
     /// <summary>The memory budget that all running queries share for their rows and groups.</summary>

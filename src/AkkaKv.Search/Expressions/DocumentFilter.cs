@@ -8,7 +8,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Expressions;
 
-/// <summary>Evaluates the FILTER expression of FT.CREATE, which decides whether a key is indexed. Because it runs on every write, it copies field values into a reused buffer instead of allocating arrays as <see cref="DocumentReader"/> does.</summary>
+/// <summary>
+/// Evaluates the FILTER expression of FT.CREATE, which decides whether a key is indexed. Because it runs on every write, it copies field values into a reused
+/// buffer instead of allocating arrays as <see cref="DocumentReader"/> does.
+/// </summary>
 internal sealed class DocumentFilter
 {
     /// <summary>How many different properties the expression may name.</summary>

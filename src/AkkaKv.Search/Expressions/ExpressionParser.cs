@@ -9,7 +9,9 @@ namespace AkkaKv.Search.Expressions;
 /// </summary>
 internal sealed class ExpressionParser
 {
-    /// <summary>The maximum length of one expression, and also of all expressions of a request together, because they are all parsed without yielding to other requests.</summary>
+    /// <summary>
+    /// The maximum length of one expression, and also of all expressions of a request together, because they are all parsed without yielding to other requests.
+    /// </summary>
     public const int LengthMax = 64 * 1024;
 
     /// <summary>How deeply parentheses, calls, <c>!</c> and <c>^</c> may nest.</summary>

@@ -2,7 +2,10 @@ using AkkaKv.Keyspace.Geo;
 
 namespace AkkaKv.Search.Expressions;
 
-/// <summary>A function that APPLY and FILTER expressions can call. The caller has already charged the arguments' size to the query's work budget; the function must charge any further work itself.</summary>
+/// <summary>
+/// A function that APPLY and FILTER expressions can call. The caller has already charged the arguments' size to the query's work budget; the function must
+/// charge any further work itself.
+/// </summary>
 internal delegate Value Function(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation);
 
 /// <summary>The functions of APPLY and FILTER expressions, by case-insensitive name.</summary>

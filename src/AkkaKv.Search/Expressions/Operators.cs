@@ -31,7 +31,8 @@ internal static class Operators
 
         return sign switch
         {
-            // The result of AND or OR is the right operand's truth value here, because the operator is only applied if the left operand did not short-circuit it.
+            // The result of AND or OR is the right operand's truth value here, because the operator is only applied if the left operand did not short-circuit
+            // it.
             Operator.Or or Operator.And => Value.Of(right.IsTrue),
             Operator.Equal => Value.Of(Compare(left, right) == 0),
             Operator.NotEqual => Value.Of(Compare(left, right) != 0),

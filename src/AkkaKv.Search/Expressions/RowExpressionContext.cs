@@ -6,7 +6,10 @@ namespace AkkaKv.Search.Expressions;
 /// </summary>
 internal sealed class RowExpressionContext
 {
-    /// <summary>The maximum number of bytes that all expressions together may read and build for one result row. A row is computed without yielding, so this limit bounds how long other requests wait.</summary>
+    /// <summary>
+    /// The maximum number of bytes that all expressions together may read and build for one result row. A row is computed without yielding, so this limit
+    /// bounds how long other requests wait.
+    /// </summary>
     public const int RowWorkMaxBytes = 8 * 1024 * 1024;
 
     /// <summary>The fixed cost of an operator or function call, in bytes of work. The bytes of its strings are charged in addition.</summary>
@@ -39,7 +42,9 @@ internal sealed class RowExpressionContext
         return Value.Null;
     }
 
-    /// <summary>Counts bytes of upcoming expression work against the current row's work limit. Returns false if evaluating the row has failed, now or earlier.</summary>
+    /// <summary>
+    /// Counts bytes of upcoming expression work against the current row's work limit. Returns false if evaluating the row has failed, now or earlier.
+    /// </summary>
     public bool TrySpend(long bytes)
     {
         WorkBytes += bytes;

@@ -147,7 +147,9 @@ internal static class TextFunctions
         return evaluation.Texts.Finish().AsList(count);
     }
 
-    /// <summary>Checks that all arguments of an expression function are strings. If one is not, records an error for the current result row and returns false.</summary>
+    /// <summary>
+    /// Checks that all arguments of an expression function are strings. If one is not, records an error for the current result row and returns false.
+    /// </summary>
     public static bool AreTexts(string function, ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
     {
         for (int i = 0; i < arguments.Length; i++)
@@ -162,7 +164,8 @@ internal static class TextFunctions
         return true;
     }
 
-    // Charges a substring search to the expression's work budget. It assumes the worst case, in which the substring is compared at every position, 32 bytes at a time.
+    // Charges a substring search to the expression's work budget. It assumes the worst case, in which the substring is compared at every position, 32 bytes at
+    // a time.
     private static bool TrySpendOnSearch(long textLength, int soughtLength, RowExpressionContext evaluation) =>
         evaluation.TrySpend(Math.Max(textLength - soughtLength, 0) * (soughtLength / 32));
 

@@ -39,7 +39,9 @@ internal struct ValueReader(byte[] array, int start, int length)
         }
     }
 
-    /// <summary>Reads one item of an encoded list value, and rejects an item that is itself a list. Code that processes lists therefore needs no recursion.</summary>
+    /// <summary>
+    /// Reads one item of an encoded list value, and rejects an item that is itself a list. Code that processes lists therefore needs no recursion.
+    /// </summary>
     public Value ReadItem() => Read() is { Kind: not ValueKind.List } item ? item : throw Damaged();
 
     public void Read(Span<Value> values)

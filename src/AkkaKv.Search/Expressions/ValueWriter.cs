@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 
 namespace AkkaKv.Search.Expressions;
 
-/// <summary>Writes strings and encoded values one after another into a reusable array. Each finished string or encoding stays valid until <see cref="Reset"/>.</summary>
+/// <summary>
+/// Writes strings and encoded values one after another into a reusable array. Each finished string or encoding stays valid until <see cref="Reset"/>.
+/// </summary>
 internal sealed class ValueWriter
 {
     private const int CapacityMin = 256;

@@ -33,7 +33,10 @@ internal readonly record struct TermSummary(ulong Hash, int Length, int Frequenc
 /// The forward index of one document: all its indexed data, in one immutable block. It tells which postings to remove after the key has changed, and a query
 /// needs nothing else to test the document.
 /// </summary>
-/// <remarks>A document's index record is laid out as: header, sorted term occurrences, the end offset of each item of field data, and the field data. The <c>default</c> value is an empty record.</remarks>
+/// <remarks>
+/// A document's index record is laid out as: header, sorted term occurrences, the end offset of each item of field data, and the field data. The <c>default</c>
+/// value is an empty record.
+/// </remarks>
 internal readonly unsafe struct DocumentRecord
 {
     private readonly DocumentRecordHeader* _head;

@@ -36,7 +36,10 @@ internal sealed class DocumentSet
         return AddToPages(document);
     }
 
-    /// <summary>Enumerates all document ids that were in the set when the enumeration began, and possibly some added later. The enumeration always terminates, even if ids keep being added.</summary>
+    /// <summary>
+    /// Enumerates all document ids that were in the set when the enumeration began, and possibly some added later. The enumeration always terminates, even if
+    /// ids keep being added.
+    /// </summary>
     public IEnumerable<int> Members()
     {
         foreach (int member in _few?.ToArray() ?? InPages(_pages))

@@ -52,7 +52,9 @@ public sealed unsafe class DocumentTable
     /// <summary>Whether a document is still indexed, has not expired, and is in one of the hash slots that the query searches.</summary>
     public bool IsVisible(int document, QueryScope scope) => VisibleRecordOf(document, scope).Exists;
 
-    /// <summary>Gets a document's first value for a NUMERIC field, sortable or not. Returns false if the document has no value for it, or the hash field has expired.</summary>
+    /// <summary>
+    /// Gets a document's first value for a NUMERIC field, sortable or not. Returns false if the document has no value for it, or the hash field has expired.
+    /// </summary>
     public bool TryGetNumber(int document, FieldDefinition field, long nowMs, out double number)
     {
         DocumentRecord record = RecordOf(document);
@@ -61,7 +63,10 @@ public sealed unsafe class DocumentTable
         return !numbers.IsEmpty && !record.HasExpired(field.Number, nowMs);
     }
 
-    /// <summary>Gets a document's first value for a SORTABLE field of type TEXT, TAG or GEO, in lower case unless the field is UNF or CASESENSITIVE. The text is valid only until the query next yields.</summary>
+    /// <summary>
+    /// Gets a document's first value for a SORTABLE field of type TEXT, TAG or GEO, in lower case unless the field is UNF or CASESENSITIVE. The text is valid
+    /// only until the query next yields.
+    /// </summary>
     public bool TryGetSortText(int document, FieldDefinition field, long nowMs, out ReadOnlySpan<byte> text)
     {
         DocumentRecord record = RecordOf(document);
@@ -91,7 +96,9 @@ public sealed unsafe class DocumentTable
     /// <summary>Whether a document, which must exist, is a hash with a field that expires. That field need not be in the schema.</summary>
     internal bool HasExpiringFields(int document) => _rows[document].HasExpiringFields;
 
-    /// <summary>Assigns a document id to a key that does not have one yet. The caller must then call <see cref="Set"/> or <see cref="Remove"/> for that id.</summary>
+    /// <summary>
+    /// Assigns a document id to a key that does not have one yet. The caller must then call <see cref="Set"/> or <see cref="Remove"/> for that id.
+    /// </summary>
     internal int Add(ReadOnlySpan<byte> key) => _rows.Add(key);
 
     /// <summary>Stores a document's new indexed field data. The caller must free the previous data.</summary>
@@ -208,10 +215,16 @@ public sealed unsafe class DocumentTable
     {
         None,
 
-        /// <summary>The id of a removed document is queued to be freed once the running queries have ended. The document's key may have been indexed again in the meantime.</summary>
+        /// <summary>
+        /// The id of a removed document is queued to be freed once the running queries have ended. The document's key may have been indexed again in the
+        /// meantime.
+        /// </summary>
         Waiting,
 
-        /// <summary>The id of a removed document was already queued to be freed when its key was indexed and removed once more. Queries that started after the first removal may therefore still refer to the id.</summary>
+        /// <summary>
+        /// The id of a removed document was already queued to be freed when its key was indexed and removed once more. Queries that started after the first
+        /// removal may therefore still refer to the id.
+        /// </summary>
         Repeated,
     }
 

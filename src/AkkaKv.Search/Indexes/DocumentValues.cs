@@ -5,7 +5,9 @@ using AkkaKv.Search.Text;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>The validated field values of the document that is being indexed, in the order of the index schema. The buffers are reused for the next document.</summary>
+/// <summary>
+/// The validated field values of the document that is being indexed, in the order of the index schema. The buffers are reused for the next document.
+/// </summary>
 internal sealed unsafe class DocumentValues(IndexDefinition definition)
 {
     private const int MissingLength = -1;

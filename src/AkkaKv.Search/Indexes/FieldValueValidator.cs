@@ -12,7 +12,10 @@ namespace AkkaKv.Search.Indexes;
 /// </summary>
 internal sealed class FieldValueValidator(DocumentValues values)
 {
-    /// <summary>The maximum number of bytes that one document may add to a search index; the limit exists because a write indexes the document synchronously. Each string is charged an extra <see cref="TermCollector.ValueGap"/> bytes, which keeps word positions below <see cref="TermOccurrence.PositionMax"/>.</summary>
+    /// <summary>
+    /// The maximum number of bytes that one document may add to a search index; the limit exists because a write indexes the document synchronously. Each
+    /// string is charged an extra <see cref="TermCollector.ValueGap"/> bytes, which keeps word positions below <see cref="TermOccurrence.PositionMax"/>.
+    /// </summary>
     public const int BytesMax = 32_000_000;
 
     private const int PointLengthMax = 128;

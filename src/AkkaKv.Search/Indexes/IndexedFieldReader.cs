@@ -19,6 +19,9 @@ internal abstract class IndexedFieldReader(IndexDefinition definition)
     public static IndexedFieldReader Of(IndexDefinition definition) =>
         definition.On == DocumentType.Json ? new JsonKeyReader(definition) : new HashKeyReader(definition);
 
-    /// <summary>Reads a document's indexed fields into <see cref="Checker"/>, which must have been reset. Returns the first field whose value cannot be indexed, or null if there is none.</summary>
+    /// <summary>
+    /// Reads a document's indexed fields into <see cref="Checker"/>, which must have been reset. Returns the first field whose value cannot be indexed, or null
+    /// if there is none.
+    /// </summary>
     public abstract FieldDefinition? Read(Database database, Entry entry, long nowMs);
 }

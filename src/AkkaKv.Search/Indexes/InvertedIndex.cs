@@ -5,7 +5,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>A search index's inverted index, which maps terms, numbers and geographic coordinates to documents. It is kept in sync with the indexed data stored for each document.</summary>
+/// <summary>
+/// A search index's inverted index, which maps terms, numbers and geographic coordinates to documents. It is kept in sync with the indexed data stored for each
+/// document.
+/// </summary>
 internal sealed class InvertedIndex(IndexDefinition definition, NativeHeap heap, KeyHasher hasher)
 {
     private readonly OrderedTree<NumberEntry>?[] _numbers =
@@ -18,7 +21,10 @@ internal sealed class InvertedIndex(IndexDefinition definition, NativeHeap heap,
     /// <summary>The sorted tree of a field's numeric values; null for a field with NOINDEX.</summary>
     public OrderedTree<NumberEntry>? NumbersOf(FieldDefinition field) => _numbers[field.Number];
 
-    /// <summary>Updates the inverted index for a document whose indexed data changed from <c>before</c> to <c>after</c>; <c>default</c> means no data. Removing a document allocates nothing, and works even if it was only partly indexed.</summary>
+    /// <summary>
+    /// Updates the inverted index for a document whose indexed data changed from <c>before</c> to <c>after</c>; <c>default</c> means no data. Removing a
+    /// document allocates nothing, and works even if it was only partly indexed.
+    /// </summary>
     public void Replace(int document, DocumentRecord before, DocumentRecord after)
     {
         ReplaceTerms(document, before.Occurrences, after.Occurrences);

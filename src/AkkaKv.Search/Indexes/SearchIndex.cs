@@ -9,7 +9,9 @@ using AkkaKv.Search.Vectors;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>A search index over the keys in database 0 that its definition covers. All of its data that can grow is in one native heap, which is freed as a whole.</summary>
+/// <summary>
+/// A search index over the keys in database 0 that its definition covers. All of its data that can grow is in one native heap, which is freed as a whole.
+/// </summary>
 public sealed class SearchIndex : IDisposable
 {
     // How many retired document ids each write to the search index frees. A write retires at most one id, so freeing two keeps up without background work.

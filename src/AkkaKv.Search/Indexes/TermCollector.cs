@@ -8,7 +8,9 @@ namespace AkkaKv.Search.Indexes;
 /// <summary>Turns the texts and tags of a document into the sorted occurrences of terms.</summary>
 internal sealed unsafe class TermCollector(IndexDefinition definition, TextFields textFields, TermIndex terms)
 {
-    /// <summary>The gap in word positions between two values of one text field, so that no phrase matches across them. Redis calls it MULTI_TEXT_SLOP.</summary>
+    /// <summary>
+    /// The gap in word positions between two values of one text field, so that no phrase matches across them. Redis calls it MULTI_TEXT_SLOP.
+    /// </summary>
     public const int ValueGap = 100;
 
     // The minimum length of a word that is stemmed (Redis's MINSTEMLEN).
@@ -93,7 +95,8 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
 
     private void Add(TermKind kind, int field, ReadOnlySpan<byte> text, int position = 0, int textField = 0)
     {
-        // Reserve space for the occurrence before adding the term to the index. Otherwise running out of memory could leave a new term that no document refers to.
+        // Reserve space for the occurrence before adding the term to the index. Otherwise running out of memory could leave a new term that no document refers
+        // to.
         byte* room = _occurrences.Reserve(sizeof(ulong));
         Unsafe.WriteUnaligned(room, TermOccurrence.Of(terms.Intern(TermName.Write(kind, field, text, _name)), position, textField));
         _occurrences.Length += sizeof(ulong);

@@ -93,7 +93,10 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
         Version++;
     }
 
-    /// <summary>Fills the buffer with the ids of indexed words or tags in sorted order, starting at the first that is not less than <paramref name="from"/>. Returns how many ids were written.</summary>
+    /// <summary>
+    /// Fills the buffer with the ids of indexed words or tags in sorted order, starting at the first that is not less than <paramref name="from"/>. Returns how
+    /// many ids were written.
+    /// </summary>
     public int ReadTerms(ReadOnlySpan<byte> from, Span<int> terms)
     {
         Span<nint> blocks = stackalloc nint[terms.Length];

@@ -15,11 +15,16 @@ internal enum TermKind : byte
     /// <summary>A word's stem, if the stem differs from the word.</summary>
     Stem,
 
-    /// <summary>A special term that lists the documents in which a field declared with INDEXMISSING is absent, or will be absent once the field expires.</summary>
+    /// <summary>
+    /// A special term that lists the documents in which a field declared with INDEXMISSING is absent, or will be absent once the field expires.
+    /// </summary>
     Missing,
 }
 
-/// <summary>Encodes a term of the inverted index as bytes: its kind, its field's number (0 for words and stems), then its text. This layout makes all tags of one field sort next to each other.</summary>
+/// <summary>
+/// Encodes a term of the inverted index as bytes: its kind, its field's number (0 for words and stems), then its text. This layout makes all tags of one field
+/// sort next to each other.
+/// </summary>
 internal static class TermName
 {
     public const int HeadLength = 3;

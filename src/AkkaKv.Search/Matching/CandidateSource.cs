@@ -5,10 +5,17 @@ using AkkaKv.Search.Indexes.Structures;
 
 namespace AkkaKv.Search.Matching;
 
-/// <summary>The candidate documents for a query condition: a superset of those that match. Each candidate is tested afterwards, so the set may include extra, duplicate or stale ids. It must include every matching document that does not change during the query.</summary>
+/// <summary>
+/// The candidate documents for a query condition: a superset of those that match. Each candidate is tested afterwards, so the set may include extra, duplicate
+/// or stale ids. It must include every matching document that does not change during the query.
+/// </summary>
 /// <param name="Count">The approximate number of candidate documents.</param>
-/// <param name="Documents">The candidates' document ids. A <see cref="Pause"/> value is inserted wherever a batch of search work found no candidate, so that the query can yield.</param>
-/// <param name="IsEverything">Whether the candidates are all documents of the index, each listed once. If so, concurrent writes cannot cause a document to be missed.</param>
+/// <param name="Documents">
+/// The candidates' document ids. A <see cref="Pause"/> value is inserted wherever a batch of search work found no candidate, so that the query can yield.
+/// </param>
+/// <param name="IsEverything">
+/// Whether the candidates are all documents of the index, each listed once. If so, concurrent writes cannot cause a document to be missed.
+/// </param>
 internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, bool IsEverything = false)
 {
     public const int Pause = -1;
@@ -46,7 +53,9 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
     /// <summary>Creates a candidate source from the documents that an incremental search reports.</summary>
     public static CandidateSource OfSearch(long count, Func<Action<int>, IEnumerable<WorkStep>> search) => new(count, ReadSearch(search));
 
-    /// <summary>The number of index entries to read per batch: one more than expected, up to a maximum, so that the same read also shows that no entries remain.</summary>
+    /// <summary>
+    /// The number of index entries to read per batch: one more than expected, up to a maximum, so that the same read also shows that no entries remain.
+    /// </summary>
     private static int BatchLengthFor(long count) => (int)Math.Min(count + 1, BatchLengthMax);
 
     private static IEnumerable<int> ReadAll(DocumentTable documents)

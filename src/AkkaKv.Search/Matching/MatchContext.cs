@@ -6,7 +6,10 @@ namespace AkkaKv.Search.Matching;
 /// <summary>State shared by the conditions of one query, including the document under test.</summary>
 internal sealed class MatchContext
 {
-    /// <summary>The maximum work units for matching one document against a query. Matching does not yield, so that the document cannot change meanwhile; this limit keeps the resulting stall to some tens of milliseconds.</summary>
+    /// <summary>
+    /// The maximum work units for matching one document against a query. Matching does not yield, so that the document cannot change meanwhile; this limit
+    /// keeps the resulting stall to some tens of milliseconds.
+    /// </summary>
     public const int UnitsPerDocumentMax = 1 << 20;
 
     public MatchContext(SearchIndex index, long nowMs, Scorer scorer)

@@ -10,14 +10,20 @@ internal sealed class Proximity(MatchContext context)
     // For each query condition, the start and end index of its remaining word positions in <c>_positions</c>, where they are sorted in ascending order.
     private readonly List<(int Next, int End)> _runs = [];
 
-    /// <summary>Whether one matched word can be chosen for each query condition so that, in total, at most <paramref name="slop"/> other words lie between the chosen words.</summary>
+    /// <summary>
+    /// Whether one matched word can be chosen for each query condition so that, in total, at most <paramref name="slop"/> other words lie between the chosen
+    /// words.
+    /// </summary>
     public bool IsWithin(List<Condition> conditions, int slop, bool isInOrder, bool isPhrase)
     {
         Gather(conditions);
         return _runs.Count < 2 || (isInOrder ? IsWithinInOrder(slop, advanceMin: isPhrase ? 1 : 0) : IsWithinInAnyOrder(slop));
     }
 
-    /// <summary>Computes the distance penalty by which Redis divides some search scores. The query's conditions are paired (first with second, third with fourth, and so on). The penalty is the square root of the sum of the squares of each pair's smallest word distance.</summary>
+    /// <summary>
+    /// Computes the distance penalty by which Redis divides some search scores. The query's conditions are paired (first with second, third with fourth, and so
+    /// on). The penalty is the square root of the sum of the squares of each pair's smallest word distance.
+    /// </summary>
     public int DistanceOf(List<Condition> conditions)
     {
         Gather(conditions);

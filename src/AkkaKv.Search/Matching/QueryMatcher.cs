@@ -19,7 +19,8 @@ public sealed class QueryMatcher : IDisposable
     private const int UnitsPerCandidate = 4;
     private const int UnitsPerKeyLookup = 16;
 
-    // The most work, about two milliseconds, that a vector search may spend on testing a filter without yielding. Beyond that, the search starts over and evaluates the filter first.
+    // The most work, about two milliseconds, that a vector search may spend on testing a filter without yielding. Beyond that, the search starts over and
+    // evaluates the filter first.
     private const int FilterUnitsPerStepMax = 2000 * UnitsPerMicrosecond;
 
     // The maximum number of candidate documents that a query collects in a list; resizing a longer list would take too long.
@@ -54,7 +55,10 @@ public sealed class QueryMatcher : IDisposable
 
     private QueryWorkMeter Meter => _context.Meter;
 
-    /// <summary>The field names under which a query returns vector distances: first that of the KNN clause, if there is one, then those of the vector range clauses that name their distance.</summary>
+    /// <summary>
+    /// The field names under which a query returns vector distances: first that of the KNN clause, if there is one, then those of the vector range clauses that
+    /// name their distance.
+    /// </summary>
     public static IReadOnlyList<string> DistanceNamesOf(Query query)
     {
         List<string> names = query.Nearest is { } nearest ? [nearest.DistanceName] : [];
@@ -86,10 +90,15 @@ public sealed class QueryMatcher : IDisposable
         }
     }
 
-    /// <summary>Adds the time that the caller spent on a matching document to the query's work budget, so that the query yields to other requests sooner.</summary>
+    /// <summary>
+    /// Adds the time that the caller spent on a matching document to the query's work budget, so that the query yields to other requests sooner.
+    /// </summary>
     public void Charge(int microseconds) => Meter.Add((long)microseconds * UnitsPerMicrosecond);
 
-    /// <summary>Checks whether a document is currently visible and matches the query's filter, and recomputes its score and distances. Call it only after <see cref="Run"/>.</summary>
+    /// <summary>
+    /// Checks whether a document is currently visible and matches the query's filter, and recomputes its score and distances. Call it only after
+    /// <see cref="Run"/>.
+    /// </summary>
     public bool Recheck(int document, out Match match)
     {
         match = default;
@@ -199,7 +208,10 @@ public sealed class QueryMatcher : IDisposable
         }
     }
 
-    /// <summary>Delivers the results of a KNN search. If a found document no longer matches the query by the time it is to be delivered, the search is repeated to find a replacement.</summary>
+    /// <summary>
+    /// Delivers the results of a KNN search. If a found document no longer matches the query by the time it is to be delivered, the search is repeated to find
+    /// a replacement.
+    /// </summary>
     private IEnumerable<WorkStep> RunNearest(NearestClause clause, CandidateSource candidates, Func<Match, bool> accept)
     {
         var delivered = new DocumentSet();

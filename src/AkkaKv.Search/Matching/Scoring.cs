@@ -26,7 +26,10 @@ internal sealed class Scoring(Scorer scorer, TextStatistics statistics)
         return IsOkapi ? Math.Log(1f + ((all - count + 0.5f) / (count + 0.5f))) : Math.ILogB(1 + ((all + 1.0) / count));
     }
 
-    /// <summary>The relevance score of a search term that occurs <paramref name="frequency"/> times in a document. The wildcard query <c>*</c> is scored as a term whose inverse document frequency and frequency are both 1.</summary>
+    /// <summary>
+    /// The relevance score of a search term that occurs <paramref name="frequency"/> times in a document. The wildcard query <c>*</c> is scored as a term whose
+    /// inverse document frequency and frequency are both 1.
+    /// </summary>
     public double OfTerm(double weight, double rarity, double frequency, DocumentRecord record)
     {
         double average = statistics.AverageLength;

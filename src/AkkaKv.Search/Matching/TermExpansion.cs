@@ -51,7 +51,10 @@ internal sealed class TermExpansion
         }
     }
 
-    /// <summary>Visits a batch of index terms. Returns the text of the term to continue from, or null at the end. A term id would not do, because ids may change while the query yields.</summary>
+    /// <summary>
+    /// Visits a batch of index terms. Returns the text of the term to continue from, or null at the end. A term id would not do, because ids may change while
+    /// the query yields.
+    /// </summary>
     private byte[]? VisitSome(TermIndex terms, byte[] from, QueryWorkMeter meter, Func<int, bool, bool> visit, out bool endsStep)
     {
         Span<int> batch = stackalloc int[BatchLength];

@@ -12,10 +12,15 @@ namespace AkkaKv.Search.Matching;
 /// The index-wide inputs of scores: the number of documents, their length, and how many contain each query term. A query keeps the first count that it sees for
 /// a term, so that equal documents score alike while the index changes.
 /// </summary>
-/// <remarks>A shard's scoring statistics are serialised as the document count and the total document length (64 bits each), followed for each term by its document count (32 bits), the length of its name (16 bits) and the name.</remarks>
+/// <remarks>
+/// A shard's scoring statistics are serialised as the document count and the total document length (64 bits each), followed for each term by its document count
+/// (32 bits), the length of its name (16 bits) and the name.
+/// </remarks>
 public sealed class TextStatistics
 {
-    /// <summary>The maximum number of terms that a query may score across shards. Only a query with patterns, such as prefixes or wildcards, can match this many.</summary>
+    /// <summary>
+    /// The maximum number of terms that a query may score across shards. Only a query with patterns, such as prefixes or wildcards, can match this many.
+    /// </summary>
     public const int TermsMax = 50_000;
 
     private const int HeadLength = 2 * sizeof(long);

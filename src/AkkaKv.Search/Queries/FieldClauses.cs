@@ -3,7 +3,9 @@ using AkkaKv.Search.Text;
 
 namespace AkkaKv.Search.Queries;
 
-/// <summary>Parses the query clauses for tag, numeric and geo fields, and <c>ismissing</c>. A clause on a field that is not searchable matches no document.</summary>
+/// <summary>
+/// Parses the query clauses for tag, numeric and geo fields, and <c>ismissing</c>. A clause on a field that is not searchable matches no document.
+/// </summary>
 internal static class FieldClauses
 {
     /// <summary>Reads <c>ismissing(@field)</c>.</summary>

@@ -138,7 +138,8 @@ internal struct QueryLexer(byte[] text, bool isDialect1)
         return new QueryToken(kind, offset, text.AsMemory(textStart..textEnd));
     }
 
-    // Returns the offset at which the word that begins at <c>start</c> ends, or <c>start</c> if no word begins there. The methods for the other token kinds follow the same convention.
+    // Returns the offset at which the word that begins at <c>start</c> ends, or <c>start</c> if no word begins there. The methods for the other token kinds
+    // follow the same convention.
     private readonly int WordEnd(int start)
     {
         int end = start;

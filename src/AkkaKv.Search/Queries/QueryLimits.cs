@@ -3,7 +3,9 @@ namespace AkkaKv.Search.Queries;
 /// <summary>The size limits of a search query. A query is parsed without yielding, so they also bound how long parsing blocks other requests.</summary>
 internal static class QueryLimits
 {
-    /// <summary>The maximum size of a search query in bytes. It counts the query text, and the value of each non-vector parameter every time it is used.</summary>
+    /// <summary>
+    /// The maximum size of a search query in bytes. It counts the query text, and the value of each non-vector parameter every time it is used.
+    /// </summary>
     public const int LengthMax = 512 * 1024;
 
     /// <summary>The maximum bytes of all words searched in text fields. Stemming makes words cost more than tags.</summary>

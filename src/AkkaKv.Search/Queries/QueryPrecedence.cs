@@ -1,6 +1,9 @@
 namespace AkkaKv.Search.Queries;
 
-/// <summary>The operator precedences of a search query dialect. The parser extends an operator's operand as long as the next token has a higher precedence than that operator.</summary>
+/// <summary>
+/// The operator precedences of a search query dialect. The parser extends an operator's operand as long as the next token has a higher precedence than that
+/// operator.
+/// </summary>
 /// <remarks>
 /// In dialect 1, <c>|</c> binds tighter than a space, and <c>-</c> and <c>~</c> reach over the words that follow. From dialect 2 it is the other way
 /// round, with one exception that Redis's grammar has: <c>-</c>, <c>~</c> and <c>@field:</c> also take in the numbers, patterns and parameters that

@@ -19,7 +19,10 @@ public readonly record struct IndexUsage(long Queries, int Cursors, int CursorsM
 /// </remarks>
 public static class IndexInfoReply
 {
-    /// <summary>The names of the FT.INFO fields, at any nesting level, whose cluster-wide value is the sum over all shards. An indexed word is therefore counted once for each shard that has it.</summary>
+    /// <summary>
+    /// The names of the FT.INFO fields, at any nesting level, whose cluster-wide value is the sum over all shards. An indexed word is therefore counted once
+    /// for each shard that has it.
+    /// </summary>
     public static readonly FrozenSet<string> AdditiveFigures =
     [
         "num_docs", "max_doc_id", "num_terms", "num_records", "inverted_sz_mb", "vector_index_sz_mb", "doc_table_size_mb",
@@ -162,7 +165,8 @@ public static class IndexInfoReply
         }
     }
 
-    // Writes a map in FT.INFO's reply. In RESP3 an index field's flags are one more map entry; in RESP2 they are appended after the entries as separate strings.
+    // Writes a map in FT.INFO's reply. In RESP3 an index field's flags are one more map entry; in RESP2 they are appended after the entries as separate
+    // strings.
     private static void WriteMap(ReplyWriter reply, IndexInfoMap map)
     {
         bool isResp2 = reply.RespVersion == 2;

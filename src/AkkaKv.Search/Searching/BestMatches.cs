@@ -37,7 +37,10 @@ internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.Q
         _heap.Enqueue((match, version), ResultRow.CopyOf(rank));
     }
 
-    /// <summary>Moves the best search matches to <paramref name="target"/>, leaving out the first <paramref name="skipped"/>. Popping the stack then yields the matches in result order.</summary>
+    /// <summary>
+    /// Moves the best search matches to <paramref name="target"/>, leaving out the first <paramref name="skipped"/>. Popping the stack then yields the matches
+    /// in result order.
+    /// </summary>
     public IEnumerable<WorkStep> MoveTo(Stack<SearchCandidate> target, int skipped, QueryWorkMeter meter)
     {
         while (_heap.Count > skipped && _heap.TryDequeue(out (Match Match, uint Version) found, out ResultRow? row))

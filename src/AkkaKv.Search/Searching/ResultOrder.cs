@@ -2,7 +2,10 @@ using AkkaKv.Search.Documents;
 
 namespace AkkaKv.Search.Searching;
 
-/// <summary>The sort order of search results. With SORTBY they are sorted by that field, and documents without it come last in either direction. Otherwise they are sorted by descending score, then by KNN distance. Remaining ties are broken by key name.</summary>
+/// <summary>
+/// The sort order of search results. With SORTBY they are sorted by that field, and documents without it come last in either direction. Otherwise they are
+/// sorted by descending score, then by KNN distance. Remaining ties are broken by key name.
+/// </summary>
 internal sealed class ResultOrder(SearchPlan plan, QueryWorkMeter meter)
 {
     private readonly bool _isByValue = plan.SortBy is not null;

@@ -5,7 +5,10 @@ using AkkaKv.Search.Matching;
 
 namespace AkkaKv.Search.Searching;
 
-/// <summary>Runs a search on one index and produces one page of results. It counts all matching documents, keeps the best-ranked ones, and loads only those on the requested page.</summary>
+/// <summary>
+/// Runs a search on one index and produces one page of results. It counts all matching documents, keeps the best-ranked ones, and loads only those on the
+/// requested page.
+/// </summary>
 /// <remarks>
 /// A document may change between its match and its load. It is then matched again, and leaves the result if it fails. A few spare candidates fill such gaps.
 /// If they do not suffice, as when workers delete the head of a queue, the search starts over.
@@ -15,7 +18,9 @@ internal sealed class ResultPageSearch
     /// <summary>The number of extra matches that a search keeps beyond the requested page, to replace documents that change before they are loaded.</summary>
     public const int Spares = 16;
 
-    /// <summary>How many times a search is run to fill one result page when documents change meanwhile. After that, the page is returned with fewer rows than requested.</summary>
+    /// <summary>
+    /// How many times a search is run to fill one result page when documents change meanwhile. After that, the page is returned with fewer rows than requested.
+    /// </summary>
     public const int AttemptsMax = 3;
 
     private const int StepMicroseconds = 100;
@@ -61,7 +66,8 @@ internal sealed class ResultPageSearch
                 yield return step;
             }
 
-            // Decide whether more documents may match than were loaded. A KNN query stops at k documents, so if some of those k no longer match, others that it did not return may take their place.
+            // Decide whether more documents may match than were loaded. A KNN query stops at k documents, so if some of those k no longer match, others that it
+            // did not return may take their place.
             bool hasMore = Total > offset + Rows.Count || (Total < matches && matches == _plan.Query.Nearest?.Count);
             if (Rows.Count == count || !hasMore)
             {
@@ -105,7 +111,8 @@ internal sealed class ResultPageSearch
         long bytes = 0;
         bool hasChanges = false;
 
-        // Counts the result rows whose documents changed during the search and now sort later. Such a row may no longer belong on the page, so one extra candidate is loaded for each.
+        // Counts the result rows whose documents changed during the search and now sort later. Such a row may no longer belong on the page, so one extra
+        // candidate is loaded for each.
         int fallen = 0;
         while (Rows.Count - fallen < count && candidates.TryPop(out SearchCandidate candidate))
         {

@@ -2,7 +2,10 @@ using AkkaKv.Search.Documents;
 
 namespace AkkaKv.Search.Searching;
 
-/// <summary>The values by which FT.SEARCH sorts a document, referenced in place so that nothing is copied for a match that does not make it into the requested page of results.</summary>
+/// <summary>
+/// The values by which FT.SEARCH sorts a document, referenced in place so that nothing is copied for a match that does not make it into the requested page of
+/// results.
+/// </summary>
 internal readonly ref struct ResultSortKey
 {
     public required ReadOnlySpan<byte> Key { get; init; }

@@ -16,7 +16,10 @@ internal sealed class RowLoader(SearchPlan plan, SearchIndex index, long nowMs, 
     private readonly List<(byte[] Name, byte[]? Value)> _fields = [];
     private readonly ArrayBufferWriter<byte> _packed = new();
 
-    /// <summary>Reads the values by which a matching document is sorted; they are valid only until the search continues. Distances, numbers and SORTABLE fields come from the index, and other fields from the stored hash or JSON value.</summary>
+    /// <summary>
+    /// Reads the values by which a matching document is sorted; they are valid only until the search continues. Distances, numbers and SORTABLE fields come
+    /// from the index, and other fields from the stored hash or JSON value.
+    /// </summary>
     public ResultSortKey RankOf(Match match)
     {
         var rank = new ResultSortKey
@@ -148,7 +151,8 @@ internal sealed class RowLoader(SearchPlan plan, SearchIndex index, long nowMs, 
             return [(byte)'$', .. row.Text.Span];
         }
 
-        // Match Redis: for a field that is not SORTABLE, it takes the sort key from the returned fields. When the whole hash is returned, a numeric sort key is therefore sent as text.
+        // Match Redis: for a field that is not SORTABLE, it takes the sort key from the returned fields. When the whole hash is returned, a numeric sort key is
+        // therefore sent as text.
         if (plan is { WithContent: true, ReturnsDocument: true, Definition.On: DocumentType.Hash, SortBy.Source: { Field.IsSortable: false } source }
             && IndexOfField(source.Identifier, _fields.Count) is >= 0 and int position && source.Field.Name == source.Field.Identifier)
         {

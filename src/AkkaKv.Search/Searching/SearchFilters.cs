@@ -4,13 +4,17 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Searching;
 
-/// <summary>The FT.SEARCH options FILTER, GEOFILTER and INKEYS, which restrict the results from outside the query string. A KNN search considers only the documents that satisfy them.</summary>
+/// <summary>
+/// The FT.SEARCH options FILTER, GEOFILTER and INKEYS, which restrict the results from outside the query string. A KNN search considers only the documents that
+/// satisfy them.
+/// </summary>
 internal sealed class SearchFilters(IndexDefinition definition)
 {
     private readonly List<QueryNode> _conditions = [];
     private KeysNode? _keys;
 
-    // An error in a FILTER or GEOFILTER option that counts only in query dialect 2 and later. It is saved until parsing ends, because the DIALECT option may come last.
+    // An error in a FILTER or GEOFILTER option that counts only in query dialect 2 and later. It is saved until parsing ends, because the DIALECT option may
+    // come last.
     private string? _errorOfDialect2;
 
     /// <summary>Parses FILTER's arguments: <c>field min max</c>.</summary>

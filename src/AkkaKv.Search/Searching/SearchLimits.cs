@@ -12,7 +12,9 @@ internal static class SearchLimits
     /// <summary>The maximum number of RETURN's arguments.</summary>
     public const int ReturnedArgumentsMax = 4096;
 
-    /// <summary>The maximum total size in bytes of FT.SEARCH's RETURN arguments. It is limited because all their paths are compiled without yielding to other requests.</summary>
+    /// <summary>
+    /// The maximum total size in bytes of FT.SEARCH's RETURN arguments. It is limited because all their paths are compiled without yielding to other requests.
+    /// </summary>
     public const int ReturnedBytesMax = 256 * 1024;
 
     /// <summary>The maximum number of keys after INKEYS.</summary>

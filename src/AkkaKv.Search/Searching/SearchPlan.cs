@@ -49,7 +49,10 @@ internal sealed record SearchPlan
     /// <summary>Whether a JSON path returns all the values that it matches, as in query dialect 3, rather than only the first.</summary>
     public required bool PrintsAllMatches { get; init; }
 
-    /// <summary>The number of top result rows that each shard must send for merging. In a KNN query only the merge can tell which of a shard's k nearest documents are among the global k nearest, so the shard sends all k, unless the result is also sorted by distance.</summary>
+    /// <summary>
+    /// The number of top result rows that each shard must send for merging. In a KNN query only the merge can tell which of a shard's k nearest documents are
+    /// among the global k nearest, so the shard sends all k, unless the result is also sorted by distance.
+    /// </summary>
     public int RowsOfPart => Count > 0 && Query.Nearest is { } nearest && !IsSortedByNearness ? nearest.Count : Offset + Count;
 
     private bool IsSortedByNearness => SortBy is null ? Scorer == Scorer.None : SortBy.Distance == 0 && !IsDescending;

@@ -11,7 +11,10 @@ internal static class CaseFolding
     // The capital I with a dot above is the only letter whose lower case is two code points. .NET's own conversion leaves it unchanged.
     private const int DottedCapitalI = 0x130;
 
-    /// <summary>The maximum length in bytes of the lower-case form of a text of <paramref name="length"/> bytes. A few letters grow from two bytes to three when converted.</summary>
+    /// <summary>
+    /// The maximum length in bytes of the lower-case form of a text of <paramref name="length"/> bytes. A few letters grow from two bytes to three when
+    /// converted.
+    /// </summary>
     public static int LengthMax(int length) => length + (length / 2);
 
     /// <summary>Converts as many whole characters of <paramref name="text"/> to lower case as fit the destination, and returns the length written.</summary>
@@ -38,7 +41,10 @@ internal static class CaseFolding
         return lower[..ToLower(text, lower)];
     }
 
-    /// <summary>Appends the lower-case form of the character at <paramref name="position"/> to the destination, and advances past the character. Returns false and changes nothing if the destination is too small.</summary>
+    /// <summary>
+    /// Appends the lower-case form of the character at <paramref name="position"/> to the destination, and advances past the character. Returns false and
+    /// changes nothing if the destination is too small.
+    /// </summary>
     public static bool TryAppend(ReadOnlySpan<byte> text, ref int position, Span<byte> destination, ref int length)
     {
         Span<byte> lower = stackalloc byte[CharacterLengthMax];

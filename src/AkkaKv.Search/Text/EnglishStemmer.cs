@@ -191,7 +191,8 @@ internal ref struct EnglishStemmer
         }
     }
 
-    // Finds the start of the stemmer's next region (R1 or R2): the position after the first consonant that follows a vowel, searching from <paramref name="start"/>.
+    // Finds the start of the stemmer's next region (R1 or R2): the position after the first consonant that follows a vowel, searching from <paramref
+    // name="start"/>.
     private readonly int RegionAfter(int start)
     {
         int end = start + 1;

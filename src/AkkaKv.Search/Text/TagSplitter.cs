@@ -19,7 +19,10 @@ internal ref struct TagSplitter(ReadOnlySpan<byte> value, TagField field, Span<b
     /// <summary>The current tag, valid until the next call of <see cref="MoveNext"/>.</summary>
     public ReadOnlySpan<byte> Current { get; private set; }
 
-    /// <summary>Returns a tag as it is indexed: cut to the maximum length, and in lower case unless the field is case-sensitive. The result is a slice of <paramref name="tag"/> or of <paramref name="buffer"/>.</summary>
+    /// <summary>
+    /// Returns a tag as it is indexed: cut to the maximum length, and in lower case unless the field is case-sensitive. The result is a slice of
+    /// <paramref name="tag"/> or of <paramref name="buffer"/>.
+    /// </summary>
     public static ReadOnlySpan<byte> Normalize(ReadOnlySpan<byte> tag, TagField field, Span<byte> buffer) => field.IsCaseSensitive
         ? tag[..Math.Min(tag.Length, TagLengthMax)]
         : buffer[..CaseFolding.ToLower(tag, buffer[..TagLengthMax])];

@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Search.Vectors;
 
-/// <summary>Keeps frequently duplicated vectors, such as placeholders for missing embeddings, in groups outside the HNSW graph. Inside the graph, the duplicates would take up all the edges of nearby nodes and trap a search among them. A search compares its query with only one vector per group.</summary>
+/// <summary>
+/// Keeps frequently duplicated vectors, such as placeholders for missing embeddings, in groups outside the HNSW graph. Inside the graph, the duplicates would
+/// take up all the edges of nearby nodes and trap a search among them. A search compares its query with only one vector per group.
+/// </summary>
 internal sealed unsafe class DuplicateVectorGroups(NativeHeap heap)
 {
     /// <summary>The number of identical vectors in the graph at which further copies go into a separate group.</summary>
@@ -42,7 +45,10 @@ internal sealed unsafe class DuplicateVectorGroups(NativeHeap heap)
         }
     }
 
-    /// <summary>Adds an HNSW graph node to the group of duplicates of its vector, if there is such a group, and gives the node a new id. If memory runs out, nothing changes.</summary>
+    /// <summary>
+    /// Adds an HNSW graph node to the group of duplicates of its vector, if there is such a group, and gives the node a new id. If memory runs out, nothing
+    /// changes.
+    /// </summary>
     public bool TryAdd(GraphNode* node, ReadOnlySpan<byte> vector)
     {
         foreach (var (common, nodes) in _groups)

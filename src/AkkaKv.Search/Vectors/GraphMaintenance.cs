@@ -3,10 +3,14 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Search.Vectors;
 
-/// <summary>Inserts or removes one node of an HNSW graph at a time, like <see cref="GraphEditor"/> but incrementally, because one node can take many milliseconds with long vectors or a large EF_CONSTRUCTION. Nothing else may change the graph meanwhile, but it can be searched whenever the work pauses.</summary>
+/// <summary>
+/// Inserts or removes one node of an HNSW graph at a time, like <see cref="GraphEditor"/> but incrementally, because one node can take many milliseconds with
+/// long vectors or a large EF_CONSTRUCTION. Nothing else may change the graph meanwhile, but it can be searched whenever the work pauses.
+/// </summary>
 internal sealed unsafe class GraphMaintenance
 {
-    // The maximum number of candidate neighbours for a node of the HNSW graph. More would not improve the graph, and the candidates are sorted without yielding.
+    // The maximum number of candidate neighbours for a node of the HNSW graph. More would not improve the graph, and the candidates are sorted without
+    // yielding.
     private const int EfMax = 4096;
 
     private readonly GraphRoot* _graph;
@@ -64,7 +68,9 @@ internal sealed unsafe class GraphMaintenance
         _isRemoval = true;
     }
 
-    /// <summary>Continues inserting or removing the current node of the HNSW graph, until that is done or the budget of vector comparisons is used up.</summary>
+    /// <summary>
+    /// Continues inserting or removing the current node of the HNSW graph, until that is done or the budget of vector comparisons is used up.
+    /// </summary>
     public void Advance(ref int budget)
     {
         _budget = budget - 1;
@@ -207,7 +213,8 @@ internal sealed unsafe class GraphMaintenance
 
             Linker.LinkInNewDirections(_subject, _candidates.AsSpan(_triedCount, 1), int.MaxValue);
 
-            // Charge only an eighth of a comparison for each neighbour already chosen: a candidate is compared with them only until one rules it out, and their vectors are already in the CPU cache.
+            // Charge only an eighth of a comparison for each neighbour already chosen: a candidate is compared with them only until one rules it out, and their
+            // vectors are already in the CPU cache.
             _budget -= 1 + (_subject->Links(_layer).Count / 8);
         }
 

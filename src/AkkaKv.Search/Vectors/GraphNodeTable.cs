@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Search.Vectors;
 
-/// <summary>A sparse array of HNSW graph nodes, indexed by number. It allocates pages only for ranges that contain nodes, so it never has to copy or clear much memory at once.</summary>
+/// <summary>
+/// A sparse array of HNSW graph nodes, indexed by number. It allocates pages only for ranges that contain nodes, so it never has to copy or clear much memory
+/// at once.
+/// </summary>
 internal sealed unsafe class GraphNodeTable(NativeHeap heap)
 {
     private const int PageBits = 8;
@@ -22,7 +25,10 @@ internal sealed unsafe class GraphNodeTable(NativeHeap heap)
             ? _pages[number >> PageBits].Slots[number & (PageSlots - 1)]
             : null;
 
-    /// <summary>Allocates memory for the given index of the graph node table, so that <see cref="Put"/> at that index cannot fail. The guarantee ends when any entry is cleared.</summary>
+    /// <summary>
+    /// Allocates memory for the given index of the graph node table, so that <see cref="Put"/> at that index cannot fail. The guarantee ends when any entry is
+    /// cleared.
+    /// </summary>
     public void Reserve(int number)
     {
         if (number >> PageBits >= _pageCount)
@@ -69,7 +75,10 @@ internal sealed unsafe class GraphNodeTable(NativeHeap heap)
         page->Slots = null;
     }
 
-    /// <summary>Removes a graph node and moves the table's last node into its place, giving it the removed node's id. The table must have no gaps, and each node's id must equal its index.</summary>
+    /// <summary>
+    /// Removes a graph node and moves the table's last node into its place, giving it the removed node's id. The table must have no gaps, and each node's id
+    /// must equal its index.
+    /// </summary>
     public void FillGapOf(GraphNode* node)
     {
         var last = this[Count - 1];

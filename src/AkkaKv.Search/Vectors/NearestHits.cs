@@ -2,7 +2,10 @@ namespace AkkaKv.Search.Vectors;
 
 /// <summary>Keeps the nearest of the hits that it is offered: a binary heap with the farthest on top.</summary>
 /// <param name="countMax">The maximum number of nearest hits to keep.</param>
-/// <param name="expected">The maximum number of hits expected, unless documents are added during the search. The heap is preallocated to this size, because growing a large array would delay other requests.</param>
+/// <param name="expected">
+/// The maximum number of hits expected, unless documents are added during the search. The heap is preallocated to this size, because growing a large array
+/// would delay other requests.
+/// </param>
 /// <param name="tieOrder">Orders documents at equal distance; see <see cref="KnnSearchOptions.TieOrder"/>.</param>
 internal sealed class NearestHits(int countMax, int expected, Comparison<int> tieOrder)
 {
@@ -12,7 +15,9 @@ internal sealed class NearestHits(int countMax, int expected, Comparison<int> ti
 
     public bool IsFull => Count == countMax;
 
-    /// <summary>The largest distance that a new search hit may have and still be kept: that of the farthest kept hit, or infinity while there is room for more.</summary>
+    /// <summary>
+    /// The largest distance that a new search hit may have and still be kept: that of the farthest kept hit, or infinity while there is room for more.
+    /// </summary>
     public double DistanceMax => IsFull ? _hits[0].Distance : double.PositiveInfinity;
 
     /// <summary>The hit at a position. Hits are unordered until <see cref="SortOne"/> has processed all, and then nearest first.</summary>

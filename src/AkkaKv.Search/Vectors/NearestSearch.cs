@@ -23,7 +23,8 @@ internal sealed class NearestSearch(VectorQuery query, KnnSearchOptions request,
             yield break;
         }
 
-        // Documents may be deleted while the KNN search runs, leaving too few hits. In that case, repeat the search asking for more hits, until enough remain or no documents are left out.
+        // Documents may be deleted while the KNN search runs, leaving too few hits. In that case, repeat the search asking for more hits, until enough remain
+        // or no documents are left out.
         for (long wanted = request.Count; ; wanted = (2 * wanted) + 16)
         {
             var changes = _index.Changes;
@@ -171,7 +172,10 @@ internal sealed class NearestSearch(VectorQuery query, KnnSearchOptions request,
         }
     }
 
-    /// <summary>Rechecks the KNN search's hits against the current index. Drops a hit if its document was removed, or if its vector has changed and is now farther from the query than documents that the search rejected.</summary>
+    /// <summary>
+    /// Rechecks the KNN search's hits against the current index. Drops a hit if its document was removed, or if its vector has changed and is now farther from
+    /// the query than documents that the search rejected.
+    /// </summary>
     private IEnumerable<WorkStep> KeepCurrentHits()
     {
         var old = _hits;

@@ -6,7 +6,8 @@ namespace AkkaKv.Search.Vectors;
 /// <summary>A vector range query: finds the documents within a radius of the query vector, and passes each hit to a callback as soon as it is found.</summary>
 internal sealed class RangeSearch(VectorQuery query, double radius, Func<int, bool>? filter, Func<VectorHit, bool> accept) : IGraphNodeLabeler
 {
-    // How many HNSW graph nodes outside the query radius a range search keeps as candidates. They let it reach the range, and cross gaps between the nodes inside it.
+    // How many HNSW graph nodes outside the query radius a range search keeps as candidates. They let it reach the range, and cross gaps between the nodes
+    // inside it.
     private const int Ef = 64;
 
     private readonly VectorIndex _index = query.Index;
@@ -63,7 +64,10 @@ internal sealed class RangeSearch(VectorQuery query, double radius, Func<int, bo
         }
     }
 
-    /// <summary>Reports the document of an HNSW graph node within the query radius. No graph node is excluded from the traversal, even if the filter rejects its document, so only the radius decides how far the search goes.</summary>
+    /// <summary>
+    /// Reports the document of an HNSW graph node within the query radius. No graph node is excluded from the traversal, even if the filter rejects its
+    /// document, so only the radius decides how far the search goes.
+    /// </summary>
     public unsafe int LabelOf(GraphRoot* graph, GraphNode* node, float distance)
     {
         if (distance <= (float)_radius && !_isStopped)

@@ -9,7 +9,10 @@ namespace AkkaKv.Search.Vectors;
 /// <summary>Converts a vector between its representations: the raw bytes in a hash field or query, a JSON array, and the form stored in the index.</summary>
 internal static class VectorBytes
 {
-    /// <summary>Converts a JSON array to a binary vector of <see cref="VectorField.VectorBytes"/> bytes. Returns false unless the value is an array with one number for each dimension of the field.</summary>
+    /// <summary>
+    /// Converts a JSON array to a binary vector of <see cref="VectorField.VectorBytes"/> bytes. Returns false unless the value is an array with one number for
+    /// each dimension of the field.
+    /// </summary>
     public static bool FromJson(JsonValue array, VectorField field, Span<byte> vector) => array.Kind == JsonKind.Array && field.Type switch
     {
         VectorType.Float32 => TryCopy(array, MemoryMarshal.Cast<byte, float>(vector)[..field.Dimensions]),

@@ -59,7 +59,10 @@ internal sealed unsafe class VectorIndex
 
     public GraphRoot* Graph { get; }
 
-    /// <summary>The groups of identical vectors. A vector waiting for insertion into the HNSW graph may be moved to such a group instead, so a search must read the waiting vectors before the groups.</summary>
+    /// <summary>
+    /// The groups of identical vectors. A vector waiting for insertion into the HNSW graph may be moved to such a group instead, so a search must read the
+    /// waiting vectors before the groups.
+    /// </summary>
     public DuplicateVectorGroups Copies { get; }
 
     /// <summary>The scratch memory of the last vector search, kept so that the next search can reuse it.</summary>
@@ -79,10 +82,17 @@ internal sealed unsafe class VectorIndex
     /// <summary>The HNSW graph node that holds a document's vector; null if the document has no vector.</summary>
     public GraphNode* NodeOf(int document) => _byDocument[document];
 
-    /// <summary>Returns the document id at a position in the list of vectors not yet in the HNSW graph; negative if the position is empty. As the index changes, a vector only moves to a lower position or into the graph. A search therefore misses no vector if it reads positions <see cref="UnlinkedCount"/> down to 0 and then searches the graph.</summary>
+    /// <summary>
+    /// Returns the document id at a position in the list of vectors not yet in the HNSW graph; negative if the position is empty. As the index changes, a
+    /// vector only moves to a lower position or into the graph. A search therefore misses no vector if it reads positions <see cref="UnlinkedCount"/> down to 0
+    /// and then searches the graph.
+    /// </summary>
     public int UnlinkedAt(int position) => position == 0 ? LinkingDocument : position <= _backlog.Count ? DocumentOf(_backlog[position - 1]) : -1;
 
-    /// <summary>Sets a document's vector, which must be <see cref="VectorField.VectorBytes"/> bytes long. The index is unchanged if the document already has the same vector, or if memory runs out.</summary>
+    /// <summary>
+    /// Sets a document's vector, which must be <see cref="VectorField.VectorBytes"/> bytes long. The index is unchanged if the document already has the same
+    /// vector, or if memory runs out.
+    /// </summary>
     public void Set(int document, ReadOnlySpan<byte> vector)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(document);
@@ -142,7 +152,9 @@ internal sealed unsafe class VectorIndex
         Retire(node);
     }
 
-    /// <summary>Spends about 100 microseconds on adding new vectors to the HNSW graph and removing deleted ones. Returns false if no such work was pending.</summary>
+    /// <summary>
+    /// Spends about 100 microseconds on adding new vectors to the HNSW graph and removing deleted ones. Returns false if no such work was pending.
+    /// </summary>
     public bool LinkSome()
     {
         if (_maintenance is not { IsBusy: true } && _removed == null && _backlog.Count == 0)
@@ -182,7 +194,10 @@ internal sealed unsafe class VectorIndex
 
     public bool SuitsGraph(KnnSearchOptions request) => !request.IsExact && SuitsGraph(EfOf(request));
 
-    /// <summary>Whether a vector search should use the HNSW graph instead of comparing with every vector. If the graph is small or lacks most vectors, it saves too little time to justify approximate results.</summary>
+    /// <summary>
+    /// Whether a vector search should use the HNSW graph instead of comparing with every vector. If the graph is small or lacks most vectors, it saves too
+    /// little time to justify approximate results.
+    /// </summary>
     public bool SuitsGraph(int ef)
     {
         const int nodesMin = 1000;
@@ -214,7 +229,10 @@ internal sealed unsafe class VectorIndex
         return true;
     }
 
-    /// <summary>Starts the next removal from or insertion into the HNSW graph. Removals go first, so that the graph never has more nodes than the field's peak number of vectors.</summary>
+    /// <summary>
+    /// Starts the next removal from or insertion into the HNSW graph. Removals go first, so that the graph never has more nodes than the field's peak number of
+    /// vectors.
+    /// </summary>
     private bool TryBeginNext(GraphMaintenance maintenance)
     {
         if (_removed != null)

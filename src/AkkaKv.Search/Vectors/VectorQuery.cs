@@ -3,7 +3,11 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Search.Vectors;
 
-/// <summary>A query vector and the searches of a vector index for it. The index may change whenever a search yields. No search returns a document twice, and an exact search finds every matching document that does not change meanwhile. The filter and result callbacks must not change the index; the result callback can end the search by returning false.</summary>
+/// <summary>
+/// A query vector and the searches of a vector index for it. The index may change whenever a search yields. No search returns a document twice, and an exact
+/// search finds every matching document that does not change meanwhile. The filter and result callbacks must not change the index; the result callback can end
+/// the search by returning false.
+/// </summary>
 internal sealed unsafe class VectorQuery
 {
     // The query vector, in the memory layout of a node of the HNSW graph.
@@ -38,7 +42,10 @@ internal sealed unsafe class VectorQuery
         }
     }
 
-    /// <summary>Finds the k nearest documents that pass the filter, nearest first. It finds fewer only if fewer pass the filter. The result is approximate if the HNSW graph is used.</summary>
+    /// <summary>
+    /// Finds the k nearest documents that pass the filter, nearest first. It finds fewer only if fewer pass the filter. The result is approximate if the HNSW
+    /// graph is used.
+    /// </summary>
     public IEnumerable<WorkStep> Nearest(KnnSearchOptions request, Func<int, bool>? filter, Func<VectorHit, bool> accept) =>
         new NearestSearch(this, request, filter, candidates: null).Run(accept);
 
@@ -46,11 +53,17 @@ internal sealed unsafe class VectorQuery
     public IEnumerable<WorkStep> NearestAmong(KnnSearchOptions request, IReadOnlyList<int> candidates, Func<VectorHit, bool> accept) =>
         new NearestSearch(this, request, filter: null, candidates).Run(accept);
 
-    /// <summary>Finds the documents within a radius of the query vector that pass the filter, in no particular order. The result is approximate if the HNSW graph is used. If epsilon is null, the vector field's own EPSILON applies.</summary>
+    /// <summary>
+    /// Finds the documents within a radius of the query vector that pass the filter, in no particular order. The result is approximate if the HNSW graph is
+    /// used. If epsilon is null, the vector field's own EPSILON applies.
+    /// </summary>
     public IEnumerable<WorkStep> Within(double radius, double? epsilon, Func<int, bool>? filter, Func<VectorHit, bool> accept) =>
         new RangeSearch(this, radius, filter, accept).Run(epsilon ?? Index.Field.Epsilon);
 
-    /// <summary>Enumerates the documents that share an identical vector (<see cref="VectorIndex.Copies"/>), for each such vector within a maximum distance of the query. The maximum may shrink during the enumeration.</summary>
+    /// <summary>
+    /// Enumerates the documents that share an identical vector (<see cref="VectorIndex.Copies"/>), for each such vector within a maximum distance of the query.
+    /// The maximum may shrink during the enumeration.
+    /// </summary>
     public IEnumerable<int> CopiesWithin(Func<double> distanceMax)
     {
         var copies = Index.Copies;

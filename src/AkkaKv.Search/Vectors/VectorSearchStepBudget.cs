@@ -15,7 +15,9 @@ internal struct VectorSearchStepBudget(VectorIndex index)
 
     public void CountComparison() => _spent += _unitsPerComparison;
 
-    /// <summary>Counts one loop iteration of the vector search. Returns true if the search has used up its work budget and should yield; the budget is then reset.</summary>
+    /// <summary>
+    /// Counts one loop iteration of the vector search. Returns true if the search has used up its work budget and should yield; the budget is then reset.
+    /// </summary>
     public bool IsSpent()
     {
         if (++_spent < UnitsPerStep)

@@ -46,7 +46,9 @@ internal sealed class AdaptiveDownTimeout(MonitorState monitor)
         UpdateUsualDelay();
     }
 
-    /// <summary>Records how late a reply was. A delay of several times the down timeout is ignored, because the sender was then paused or partitioned, not merely slow.</summary>
+    /// <summary>
+    /// Records how late a reply was. A delay of several times the down timeout is ignored, because the sender was then paused or partitioned, not merely slow.
+    /// </summary>
     public void RecordDelay(long lateMs)
     {
         ref var worst = ref _worst[_second % SecondsKept];

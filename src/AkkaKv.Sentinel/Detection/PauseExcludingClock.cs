@@ -1,6 +1,10 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>A clock that follows the host's clock, but ignores backward jumps and the time during which this process was paused. Timers therefore keep their duration when the host's clock is set back. A pause is not mistaken for other nodes being silent, so freezing this machine for longer than down-after-milliseconds causes no failover.</summary>
+/// <summary>
+/// A clock that follows the host's clock, but ignores backward jumps and the time during which this process was paused. Timers therefore keep their duration
+/// when the host's clock is set back. A pause is not mistaken for other nodes being silent, so freezing this machine for longer than down-after-milliseconds
+/// causes no failover.
+/// </summary>
 /// <param name="now">The current reading of the host's clock, in milliseconds.</param>
 internal sealed class PauseExcludingClock(long now)
 {
@@ -35,7 +39,10 @@ internal sealed class PauseExcludingClock(long now)
         return now + _differenceMs;
     }
 
-    /// <summary>Records when this pause-excluding clock should next be read, so that a much later reading is recognised as a pause. Returns that time converted to the host's clock.</summary>
+    /// <summary>
+    /// Records when this pause-excluding clock should next be read, so that a much later reading is recognised as a pause. Returns that time converted to the
+    /// host's clock.
+    /// </summary>
     public long Expect(long time)
     {
         _expectedAt = time - _differenceMs;

@@ -73,13 +73,21 @@ internal sealed class SubjectiveDownDetector(MonitorState monitor, ElectionSched
         }
     }
 
-    /// <summary>Whether a user has sent FAILOVER directly to the master: the master now replicates one of its replicas, which reports itself as master. Both nodes confirm the handover, so there is no need to wait. The sentinels' failover that follows changes no role, and only gives the new master an epoch and a lease. A failover led by a sentinel produces the same reports, but must not mark the master as down.</summary>
+    /// <summary>
+    /// Whether a user has sent FAILOVER directly to the master: the master now replicates one of its replicas, which reports itself as master. Both nodes
+    /// confirm the handover, so there is no need to wait. The sentinels' failover that follows changes no role, and only gives the new master an epoch and a
+    /// lease. A failover led by a sentinel produces the same reports, but must not mark the master as down.
+    /// </summary>
     private bool HasHandedOver() =>
         monitor.Master is { ReportedRole: InstanceRole.Replica, PushesStatus: true, FollowedAddress: { } successor }
         && monitor.FindReplica(successor) is { ReportedRole: InstanceRole.Master, PushesStatus: true }
         && (monitor.Master.IsDown || (monitor.NewMaster is null && schedule.ActiveLeader() is null));
 
-    /// <summary>Whether the master has reported itself as a replica for longer than a change of master takes to become known. Like Redis, this allows two INFO periods beyond down-after-milliseconds; for a node that pushes its status, two status periods suffice. Before the first failover the longer INFO periods always apply, because the configured address may be wrong and <see cref="RoleCorrection"/> needs time to find the real master.</summary>
+    /// <summary>
+    /// Whether the master has reported itself as a replica for longer than a change of master takes to become known. Like Redis, this allows two INFO periods
+    /// beyond down-after-milliseconds; for a node that pushes its status, two status periods suffice. Before the first failover the longer INFO periods always
+    /// apply, because the configured address may be wrong and <see cref="RoleCorrection"/> needs time to find the real master.
+    /// </summary>
     private bool IsMasterInWrongRole()
     {
         var master = monitor.Master;

@@ -14,7 +14,8 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
     {
         _answers.Clear();
         _votesForOthers.Clear();
-        // Announce the candidacy before this sentinel votes for itself. The vote must first be written to disk, and another sentinel could become a candidate in that time.
+        // Announce the candidacy before this sentinel votes for itself. The vote must first be written to disk, and another sentinel could become a candidate
+        // in that time.
         monitor.Outbox.Add(new BroadcastToSentinels(new CandidacyNotice(monitor.Settings.Name, monitor.Identity.Id)));
         var epoch = votes.OpenEpoch();
         Ask(epoch);
@@ -93,10 +94,15 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
         }));
     }
 
-    /// <summary>Whether the configured master of a shard with a quorum now reports being a replica. Its replication link stays down until its new master has verified that it has every acknowledged write, so a down link does not show whether that new master holds a write lease.</summary>
+    /// <summary>
+    /// Whether the configured master of a shard with a quorum now reports being a replica. Its replication link stays down until its new master has verified
+    /// that it has every acknowledged write, so a down link does not show whether that new master holds a write lease.
+    /// </summary>
     private bool IsMasterWaitingForAnother => QuorumReplicaSelection.IsNeeded(monitor) && monitor.Master.ReportedRole == InstanceRole.Replica;
 
-    /// <summary>Whether this candidate has lost the election: it cannot get enough votes even if every sentinel that has not answered yet votes for it.</summary>
+    /// <summary>
+    /// Whether this candidate has lost the election: it cannot get enough votes even if every sentinel that has not answered yet votes for it.
+    /// </summary>
     private bool IsLost(int won)
     {
         var total = monitor.Voters.Count;
@@ -110,11 +116,17 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
     /// </summary>
     private int CountAnswers(bool granted) => _answers.Count(answer => answer.Value == granted && monitor.Voters.Includes(answer.Key));
 
-    /// <summary>Whether the vote replies show that another candidate has won this epoch. This matters when voters are discovered as in Redis Sentinel: a winner is then not announced until it has promoted a replica, and a new election before that would create a second leader.</summary>
+    /// <summary>
+    /// Whether the vote replies show that another candidate has won this epoch. This matters when voters are discovered as in Redis Sentinel: a winner is then
+    /// not announced until it has promoted a replica, and a new election before that would create a second leader.
+    /// </summary>
     private bool HasAnotherWon() => monitor.Voters.AreDiscovered
         && _votesForOthers.Values.CountBy(leader => leader).Any(votes => votes.Value >= monitor.NeededVotes);
 
-    /// <summary>Whether a manual SENTINEL FAILOVER proceeds without a majority of votes. Redis never asks for votes in this case. AkkaKv does, and goes ahead without a majority only if none is reachable, at the user's own risk.</summary>
+    /// <summary>
+    /// Whether a manual SENTINEL FAILOVER proceeds without a majority of votes. Redis never asks for votes in this case. AkkaKv does, and goes ahead without a
+    /// majority only if none is reachable, at the user's own risk.
+    /// </summary>
     private bool IsOverriddenByUser() =>
         failover is { IsManual: true, IsCoordinated: false, IsAskedByMaster: false } && monitor.LiveVotingPeers + 1 < monitor.NeededVotes;
 }

@@ -21,7 +21,8 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
     /// <summary>Whether to start an election now. Call only while the master is objectively down and this sentinel runs no failover.</summary>
     public bool IsDue()
     {
-        // While another sentinel leads a failover, keep postponing this sentinel's candidacy, so that the back-off starts only when that failover attempt has ended.
+        // While another sentinel leads a failover, keep postponing this sentinel's candidacy, so that the back-off starts only when that failover attempt has
+        // ended.
         if (ActiveLeader() is not null)
         {
             _notBefore = Math.Max(_notBefore, monitor.Now + _futile.PauseMs);
@@ -57,7 +58,10 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
         Pacing.ResetIfStale();
     }
 
-    /// <summary>Postpones this sentinel's own candidacy after it has voted for another sentinel. If that candidate is a Redis Sentinel the wait is longer, because it reports no progress until it has promoted a replica.</summary>
+    /// <summary>
+    /// Postpones this sentinel's own candidacy after it has voted for another sentinel. If that candidate is a Redis Sentinel the wait is longer, because it
+    /// reports no progress until it has promoted a replica.
+    /// </summary>
     public void VotedForOther(string candidate)
     {
         _candidateAt = null;
@@ -93,11 +97,16 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
         }
     }
 
-    /// <summary>Whether another sentinel has asked for votes within the last half of the election timeout. This sentinel gives such a candidate that long to win.</summary>
+    /// <summary>
+    /// Whether another sentinel has asked for votes within the last half of the election timeout. This sentinel gives such a candidate that long to win.
+    /// </summary>
     private bool IsAnotherCandidate() => monitor.Peers.Exists(peer => peer.IsVoter && !peer.IsDown
         && monitor.Now - peer.CandidacyHeardAt < monitor.Timings.ElectionTimeoutMs / 2);
 
-    /// <summary>Whether a peer that is reached only over RESP, such as a Redis Sentinel, may still be running a failover: it got this sentinel's vote or beat it in an election, and has not announced a new master yet.</summary>
+    /// <summary>
+    /// Whether a peer that is reached only over RESP, such as a Redis Sentinel, may still be running a failover: it got this sentinel's vote or beat it in an
+    /// election, and has not announced a new master yet.
+    /// </summary>
     private bool IsRedisLeaderAtWork() => monitor.Now < _redisLeader.Until && monitor.ConfigEpoch < _redisLeader.Epoch;
 
     /// <summary>
@@ -114,7 +123,11 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
     /// <summary>Whether enough voters are alive. Otherwise an election would only waste epochs.</summary>
     private bool CanWin() => monitor.Voters.Includes(monitor.Identity.Id) && monitor.LiveVotingPeers + 1 >= monitor.NeededVotes;
 
-    /// <summary>Whether the election should wait because other voters' lease grants to the master may still be valid. In a shard with a quorum, this sentinel sees a master that refuses connections as down before its lease expires. The other voters agree only once their grants have expired, so an earlier election would only waste an epoch.</summary>
+    /// <summary>
+    /// Whether the election should wait because other voters' lease grants to the master may still be valid. In a shard with a quorum, this sentinel sees a
+    /// master that refuses connections as down before its lease expires. The other voters agree only once their grants have expired, so an earlier election
+    /// would only waste an epoch.
+    /// </summary>
     private bool MayPeersHaveLeaseGrants() => monitor.MasterEpoch.Number > 0
         && monitor.Master.Link.IsRefusedAfterLoss
         && monitor.Now - monitor.Master.DownSince < monitor.Timings.LeaseMaxMs

@@ -1,6 +1,10 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>The back-off after failed failovers, counting both this sentinel's own and those it voted for. The first few are retried quickly, because split votes and dying leaders are transient. After that the pause grows, up to the length that Redis uses from the first failure on, because each attempt runs an election and notification scripts on every sentinel. The pause ends early if conditions improve.</summary>
+/// <summary>
+/// The back-off after failed failovers, counting both this sentinel's own and those it voted for. The first few are retried quickly, because split votes and
+/// dying leaders are transient. After that the pause grows, up to the length that Redis uses from the first failure on, because each attempt runs an election
+/// and notification scripts on every sentinel. The pause ends early if conditions improve.
+/// </summary>
 internal sealed class FailoverBackOff(MonitorState monitor)
 {
     /// <summary>The number of consecutive failed failovers that are retried quickly.</summary>
@@ -33,7 +37,10 @@ internal sealed class FailoverBackOff(MonitorState monitor)
     /// <summary>Records a failover that found no replica to promote. Returns the pause before the next attempt while there is still none.</summary>
     public long CountNoReplica() => Math.Min(monitor.Timings.NoReplicaPauseMs << Math.Min(_wantOfReplica++, 20), PauseMaxMs);
 
-    /// <summary>Whether a failover has a better chance now than at the last attempt. Replicas that have merely reconnected do not count, because the promotion command itself closes their connections.</summary>
+    /// <summary>
+    /// Whether a failover has a better chance now than at the last attempt. Replicas that have merely reconnected do not count, because the promotion command
+    /// itself closes their connections.
+    /// </summary>
     public bool HaveConditionsImproved()
     {
         var now = ReadConditions();
@@ -57,7 +64,9 @@ internal sealed class FailoverBackOff(MonitorState monitor)
     /// <summary>Clears the counts of failed failovers, because the master is not down or has been replaced.</summary>
     public void Reset() => (_count, _wantOfReplica) = (0, 0);
 
-    /// <summary>The conditions that decide whether a failover can succeed. The quorum's epoch is among them because it rises when an operator accepts a data loss.</summary>
+    /// <summary>
+    /// The conditions that decide whether a failover can succeed. The quorum's epoch is among them because it rises when an operator accepts a data loss.
+    /// </summary>
     private readonly record struct FailoverConditions(int Replicas, int WholeMembers, int Voters, long QuorumEpoch, MasterSettings? Settings)
     {
         public bool IsBetterThan(FailoverConditions other) =>

@@ -24,7 +24,8 @@ internal sealed class VoteRequestHandler(MonitorState monitor, VoterState votes,
             _postponed = (request, monitor.Now + monitor.Timings.ElectionTimeoutMs);
             return;
         }
-        // Do not vote for a candidate whose master configuration is older than this sentinel's. The candidate learns the newer configuration from the reply to its hello message.
+        // Do not vote for a candidate whose master configuration is older than this sentinel's. The candidate learns the newer configuration from the reply to
+        // its hello message.
         if (request.ConfigEpoch >= monitor.ConfigEpoch && Vote(request.SenderId, request.Epoch))
         {
             leases.VotedForReplacement(isDead: !request.SparesLease);
@@ -56,7 +57,10 @@ internal sealed class VoteRequestHandler(MonitorState monitor, VoterState votes,
         }
     }
 
-    /// <summary>Votes for a failover candidate if the election rules allow it, and stores the vote in the monitor's state. Returns true if this call voted for a sentinel other than this one.</summary>
+    /// <summary>
+    /// Votes for a failover candidate if the election rules allow it, and stores the vote in the monitor's state. Returns true if this call voted for a
+    /// sentinel other than this one.
+    /// </summary>
     public bool Vote(string candidate, long epoch)
     {
         if (failover.Phase == FailoverPhase.Leading)

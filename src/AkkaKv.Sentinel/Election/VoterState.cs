@@ -1,7 +1,12 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>The voter's side of an election: epochs only grow, there is one vote per epoch, and a vote is durable before it is sent.</summary>
-/// <remarks>Two rules beyond Redis's keep elections stable. A voter does not vote for another candidate while an elected leader is active (Raft's leader stickiness), nor for a candidate with an older configuration, which would fail over a former master. A sentinel that lost its state does not vote until it has heard from every voter; it then assumes that it voted in the newest epoch seen, and votes only in later ones. If some voter stays unreachable, the sentinel instead skips ahead by more epochs than it and that voter could plausibly have started without the other voters noticing.</remarks>
+/// <remarks>
+/// Two rules beyond Redis's keep elections stable. A voter does not vote for another candidate while an elected leader is active (Raft's leader stickiness),
+/// nor for a candidate with an older configuration, which would fail over a former master. A sentinel that lost its state does not vote until it has heard from
+/// every voter; it then assumes that it voted in the newest epoch seen, and votes only in later ones. If some voter stays unreachable, the sentinel instead
+/// skips ahead by more epochs than it and that voter could plausibly have started without the other voters noticing.
+/// </remarks>
 internal sealed class VoterState(MonitorState monitor)
 {
     /// <summary>Whether this sentinel may vote, for others or for itself.</summary>
@@ -107,7 +112,10 @@ internal sealed class VoterState(MonitorState monitor)
         monitor.Event(EventLevel.Warning, "+vote-for-leader", $"{candidate} {epoch}");
     }
 
-    /// <summary>Whether every voting sentinel has sent a hello since this process started. If voters are discovered rather than configured, this also requires that enough time has passed for unknown ones to send a hello.</summary>
+    /// <summary>
+    /// Whether every voting sentinel has sent a hello since this process started. If voters are discovered rather than configured, this also requires that
+    /// enough time has passed for unknown ones to send a hello.
+    /// </summary>
     public bool HasHeardFromEveryVoter()
     {
         if (monitor.Voters.AreDiscovered && monitor.Now - monitor.StartedAt < monitor.Timings.FirstGreetingsMs)

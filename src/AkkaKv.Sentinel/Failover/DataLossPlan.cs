@@ -3,15 +3,24 @@ namespace AkkaKv.Sentinel;
 /// <summary>The outcome of <c>SENTINEL ACCEPT-DATA-LOSS</c>: which data node leads afterwards, and which writes may be lost.</summary>
 internal static class DataLossPlan
 {
-    /// <summary>When an operator accepts a data loss, the epoch jumps to the next multiple of this number. Only by that jump can data nodes tell an accepted loss from sentinels that have lost their state; see <c>EpochGeneration</c>.</summary>
+    /// <summary>
+    /// When an operator accepts a data loss, the epoch jumps to the next multiple of this number. Only by that jump can data nodes tell an accepted loss from
+    /// sentinels that have lost their state; see <c>EpochGeneration</c>.
+    /// </summary>
     private const long GenerationLength = 1_000_000_000;
 
-    /// <summary>Text that tells the operator how to use SENTINEL ACCEPT-DATA-LOSS, with and without DRYRUN. It is added to messages that explain why a shard has no master.</summary>
+    /// <summary>
+    /// Text that tells the operator how to use SENTINEL ACCEPT-DATA-LOSS, with and without DRYRUN. It is added to messages that explain why a shard has no
+    /// master.
+    /// </summary>
     public static string Advice(MonitorState monitor) =>
         $"If the missing data are gone for good, SENTINEL ACCEPT-DATA-LOSS {monitor.Settings.Name} DRYRUN shows which node would lead and what may be lost, "
         + $"and SENTINEL ACCEPT-DATA-LOSS {monitor.Settings.Name} lets it lead";
 
-    /// <summary>Computes the master epoch to use after an operator has accepted a data loss. Epochs are grouped into ranges called generations, and the result is in a later generation than any epoch that this sentinel or a data node knows.</summary>
+    /// <summary>
+    /// Computes the master epoch to use after an operator has accepted a data loss. Epochs are grouped into ranges called generations, and the result is in a
+    /// later generation than any epoch that this sentinel or a data node knows.
+    /// </summary>
     public static MasterEpoch Accept(MonitorState monitor)
     {
         var newest = Math.Max(monitor.MasterEpoch.Number, monitor.Instances.Max(instance => instance.Quorum?.Epoch ?? 0));
@@ -87,7 +96,10 @@ internal static class DataLossPlan
         return $"{name}: epoch {report.Epoch}, offset {QuorumReplicaSelection.AmountOf(member).Offset}, {state}";
     }
 
-    /// <summary>Whether another node has more data than the master, by the same rule that the master applies in <c>QuorumLeadership</c>. If the master loaded its keys from a file without a replication offset, only a node with a nonzero epoch counts as having more.</summary>
+    /// <summary>
+    /// Whether another node has more data than the master, by the same rule that the master applies in <c>QuorumLeadership</c>. If the master loaded its keys
+    /// from a file without a replication offset, only a node with a nonzero epoch counts as having more.
+    /// </summary>
     private static bool Outranks(WatchedInstance other, WatchedMaster master) => master is { Offset: 0, Quorum.HasUnmarkedKeys: true }
         ? other.Quorum!.Epoch > 0
         : QuorumReplicaSelection.AmountOf(other).CompareTo(QuorumReplicaSelection.AmountOf(master)) > 0;

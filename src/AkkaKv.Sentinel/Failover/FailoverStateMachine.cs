@@ -40,7 +40,10 @@ internal sealed class FailoverStateMachine
     /// <summary>Whether a user requested the failover by SENTINEL FAILOVER; the master may then be alive.</summary>
     public bool IsManual { get; private set; }
 
-    /// <summary>Whether this is a coordinated failover, in which the master hands over its role without losing writes. If the master cannot do that, the failover is aborted.</summary>
+    /// <summary>
+    /// Whether this is a coordinated failover, in which the master hands over its role without losing writes. If the master cannot do that, the failover is
+    /// aborted.
+    /// </summary>
     public bool IsCoordinated { get; private set; }
 
     /// <summary>Whether the master itself, not a user, requested the failover. Such a failover must not proceed without a majority.</summary>

@@ -2,7 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The time at which each phase of one failover was reached, in milliseconds on the sentinel's monotonic clock; null for a phase that was not reached, or that this sentinel did not observe.</summary>
+/// <summary>
+/// The time at which each phase of one failover was reached, in milliseconds on the sentinel's monotonic clock; null for a phase that was not reached, or that
+/// this sentinel did not observe.
+/// </summary>
 /// <param name="MasterName">The name of the master that was failed over.</param>
 /// <param name="Epoch">The epoch of the failover.</param>
 /// <param name="From">The address of the master before the failover.</param>

@@ -18,12 +18,18 @@ internal static class QuorumReplicaSelection
         monitor.MasterEpoch.IsEstablished || (Newest(monitor) is { } newest && (monitor.MasterEpoch.Number > 0 || newest.Epoch > 0));
 
     /// <summary>The data node report with the most recent list of quorum members; null if no data node has reported.</summary>
-    /// <remarks>The report comes from the node with the most data, because the quorum's members can change within an epoch, and a node that lags or has restarted from an old snapshot reports an outdated list. Replication offsets are compared only between nodes whose data have an epoch.</remarks>
+    /// <remarks>
+    /// The report comes from the node with the most data, because the quorum's members can change within an epoch, and a node that lags or has restarted from
+    /// an old snapshot reports an outdated list. Replication offsets are compared only between nodes whose data have an epoch.
+    /// </remarks>
     public static QuorumReport? Newest(MonitorState monitor) => monitor.Instances
         .Where(instance => instance.Quorum is not null)
         .MaxBy(instance => AmountOf(instance) is { Epoch: > 0 } amount ? amount : default)?.Quorum;
 
-    /// <summary>The nodes that may re-establish the shard's quorum: those in the most recent member list, plus those in the master's own list. The latter are included because the master waits for any of them that has more data.</summary>
+    /// <summary>
+    /// The nodes that may re-establish the shard's quorum: those in the most recent member list, plus those in the master's own list. The latter are included
+    /// because the master waits for any of them that has more data.
+    /// </summary>
     public static IReadOnlyList<string> BootstrapMembers(MonitorState monitor) =>
         [.. (Newest(monitor)?.Members ?? []).Union(monitor.Master.Quorum?.Members ?? [])];
 
@@ -38,7 +44,8 @@ internal static class QuorumReplicaSelection
     {
         var newest = Newest(monitor);
 
-        // If the sentinels have no record that the shard ever acknowledged a write, they promote the node with the most data. That node then checks for itself whether it may lead the quorum.
+        // If the sentinels have no record that the shard ever acknowledged a write, they promote the node with the most data. That node then checks for itself
+        // whether it may lead the quorum.
         var isEstablished = monitor.MasterEpoch.IsEstablished;
         var members = isEstablished ? newest?.Members ?? [] : BootstrapMembers(monitor);
         var heard = monitor.Instances
@@ -68,7 +75,8 @@ internal static class QuorumReplicaSelection
             return WithMost(monitor, heard);
         }
 
-        // Every acknowledged write is stored on a majority of the quorum. So a node has all acknowledged writes if it belongs to some majority in which no member has more data than it does.
+        // Every acknowledged write is stored on a majority of the quorum. So a node has all acknowledged writes if it belongs to some majority in which no
+        // member has more data than it does.
         return Prefer(monitor, heard, heard.Select(AmountOf).Order().ElementAt(newest.Majority - 1));
     }
 

@@ -28,7 +28,10 @@ internal sealed class ReplicaPromotion(MonitorState monitor, FailoverStateMachin
         }
     }
 
-    /// <summary>When the failover's replica selection must run next: at the end of the wait for the replicas' offsets. After that it runs at the polling interval, while it waits for the nodes to learn the cluster id.</summary>
+    /// <summary>
+    /// When the failover's replica selection must run next: at the end of the wait for the replicas' offsets. After that it runs at the polling interval, while
+    /// it waits for the nodes to learn the cluster id.
+    /// </summary>
     public long SelectionDeadline =>
         failover.StateSince + monitor.Timings.SelectionWaitMs is var end && end > monitor.Now ? end : monitor.Now + monitor.Timings.HandoverPollMs;
 
@@ -49,7 +52,8 @@ internal sealed class ReplicaPromotion(MonitorState monitor, FailoverStateMachin
             return;
         }
         var chosen = ranked.Count > 0 ? ranked[0] : null;
-        // Prefer a replica whose offset was reported after the failover began, unless it has failed to execute some of the master's commands and the top-ranked replica has not.
+        // Prefer a replica whose offset was reported after the failover began, unless it has failed to execute some of the master's commands and the top-ranked
+        // replica has not.
         if (fresh.Count > 0 && (chosen is { MayDiffer: true } || !fresh[0].MayDiffer))
         {
             chosen = fresh[0];
@@ -98,7 +102,10 @@ internal sealed class ReplicaPromotion(MonitorState monitor, FailoverStateMachin
         }
     }
 
-    /// <summary>Sends the command that promotes the chosen replica. If that replica goes down meanwhile, this failover is aborted, and the next failover chooses another replica.</summary>
+    /// <summary>
+    /// Sends the command that promotes the chosen replica. If that replica goes down meanwhile, this failover is aborted, and the next failover chooses another
+    /// replica.
+    /// </summary>
     public void Order()
     {
         var promoted = Chosen();
@@ -136,7 +143,9 @@ internal sealed class ReplicaPromotion(MonitorState monitor, FailoverStateMachin
         failover.Enter(FailoverState.WaitPromotion);
     }
 
-    /// <summary>Checks whether the replica being promoted now reports itself as master, and if so completes the promotion with <see cref="Succeeded"/>.</summary>
+    /// <summary>
+    /// Checks whether the replica being promoted now reports itself as master, and if so completes the promotion with <see cref="Succeeded"/>.
+    /// </summary>
     public void Await()
     {
         var promoted = Chosen();
@@ -174,22 +183,33 @@ internal sealed class ReplicaPromotion(MonitorState monitor, FailoverStateMachin
         monitor.RunClientReconfigScript(isLeader: true, monitor.Master.Address, promoted.Address);
         monitor.Event(EventLevel.Warning, "+failover-state-reconf-slaves", monitor.Master.Details);
         monitor.Announce(promoted.Address);
-        // Disconnect the old master's clients only if it does not push its status to the sentinels. A node that does so disconnects its clients by itself, after answering them.
+        // Disconnect the old master's clients only if it does not push its status to the sentinels. A node that does so disconnects its clients by itself,
+        // after answering them.
         if (monitor.Master is { Link.IsUp: true, ReportedRole: InstanceRole.Replica, StatusAt: null })
         {
             RoleChangeCommands.DisconnectClients(monitor.Master.Link);
         }
     }
 
-    /// <summary>Whether the failover must still wait for this node's INFO reply before choosing a replica to promote. In a shard with a quorum, it also waits for the master if that is reachable.</summary>
+    /// <summary>
+    /// Whether the failover must still wait for this node's INFO reply before choosing a replica to promote. In a shard with a quorum, it also waits for the
+    /// master if that is reachable.
+    /// </summary>
     private bool IsUnheard(WatchedInstance instance) => instance.Link.IsUp
         && !(instance.RefreshAskedAt >= failover.StartedAt)
         && (instance is WatchedReplica ? !instance.IsDown : QuorumReplicaSelection.IsNeeded(monitor) && !IsMasterDispensable);
 
-    /// <summary>Whether the failover may choose a replica without waiting for INFO from an unresponsive master, which may be frozen but still accept connections. Once the shard's quorum is established, answers from any majority of its members are enough.</summary>
+    /// <summary>
+    /// Whether the failover may choose a replica without waiting for INFO from an unresponsive master, which may be frozen but still accept connections. Once
+    /// the shard's quorum is established, answers from any majority of its members are enough.
+    /// </summary>
     private bool IsMasterDispensable => monitor.Master.Link.IsSilent && monitor.MasterEpoch.IsEstablished;
 
-    /// <summary>Whether a planned failover that a user requested must wait while the cluster id is being created or distributed. The failover would fail unless the sentinel, the master and the replica all know the id, or none does. A failover that the master requested does not wait, because the master retries by itself.</summary>
+    /// <summary>
+    /// Whether a planned failover that a user requested must wait while the cluster id is being created or distributed. The failover would fail unless the
+    /// sentinel, the master and the replica all know the id, or none does. A failover that the master requested does not wait, because the master retries by
+    /// itself.
+    /// </summary>
     private bool WaitsForClusterId(WatchedReplica chosen)
     {
         if (!failover.IsCoordinated || failover.IsAskedByMaster || monitor.Master.IsDown || monitor.Now - failover.StateSince >= TimeoutMs)
@@ -214,14 +234,23 @@ internal sealed class ReplicaPromotion(MonitorState monitor, FailoverStateMachin
         }
     }
 
-    /// <summary>Whether the master has answered INFO on the current connection, so that its run id is known to be current. The master may have restarted since the replica was chosen for promotion.</summary>
+    /// <summary>
+    /// Whether the master has answered INFO on the current connection, so that its run id is known to be current. The master may have restarted since the
+    /// replica was chosen for promotion.
+    /// </summary>
     private bool KnowsMasterProcess() => monitor.Master.Link.InfoAnswerAskedAt >= monitor.Master.Link.UpSince;
 
-    /// <summary>Whether the master that was told to hand over its role has become a replica, is down or has restarted. If not, a chosen replica that reports itself as master was promoted before the master's last restart, and lacks the writes made since.</summary>
+    /// <summary>
+    /// Whether the master that was told to hand over its role has become a replica, is down or has restarted. If not, a chosen replica that reports itself as
+    /// master was promoted before the master's last restart, and lacks the writes made since.
+    /// </summary>
     private bool HasMasterGivenUp() =>
         monitor.Master.ReportedRole == InstanceRole.Replica || monitor.Master.IsDown || monitor.Master.RunId != _askedProcess;
 
-    /// <summary>Whether the master that was told to hand over its role has gone down or restarted, and the chosen replica did not take over within the grace period. The restarted master then keeps its role, or an election follows.</summary>
+    /// <summary>
+    /// Whether the master that was told to hand over its role has gone down or restarted, and the chosen replica did not take over within the grace period. The
+    /// restarted master then keeps its role, or an election follows.
+    /// </summary>
     private bool IsMasterGone()
     {
         var hasRestarted = _askedProcess.Length > 0 && monitor.Master.RunId != _askedProcess;

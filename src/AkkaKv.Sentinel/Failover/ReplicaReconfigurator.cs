@@ -13,7 +13,8 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverStateM
         var promoted = failover.Promoted ?? throw new InvalidOperationException("Replicas are reconfigured without a promoted one.");
         ReleaseLateOnes();
         Observe(promoted.Address);
-        // If the new master fails, or has resigned and so refuses its replicas, end this failover at once and monitor that node as the master. Reconfiguring the remaining replicas would only delay the next failover.
+        // If the new master fails, or has resigned and so refuses its replicas, end this failover at once and monitor that node as the master. Reconfiguring
+        // the remaining replicas would only delay the next failover.
         var isCutShort = promoted.IsDown || failover.MasterResignedAt > failover.StateSince;
         var isTimedOut = monitor.Now - failover.StateSince > monitor.Settings.FailoverTimeoutMs;
         if (!isCutShort && !isTimedOut)

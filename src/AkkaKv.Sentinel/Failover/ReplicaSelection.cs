@@ -23,7 +23,10 @@ internal static class ReplicaSelection
         return eligible;
     }
 
-    /// <summary>Whether the sentinel asked for the replica's state at or after the given time, so that the reported replication offset is recent enough to compare with other replicas.</summary>
+    /// <summary>
+    /// Whether the sentinel asked for the replica's state at or after the given time, so that the reported replication offset is recent enough to compare with
+    /// other replicas.
+    /// </summary>
     public static bool IsFresh(WatchedReplica replica, long since) => replica.RefreshAskedAt >= since;
 
     /// <summary>Whether this replica could be promoted now.</summary>
@@ -48,7 +51,8 @@ internal static class ReplicaSelection
             return false;
         }
 
-        // A node that claims to be a master although no known sentinel promoted it has a diverged history, and is not eligible. The exception is when the configured master replicates from it, which means that all nodes restarted with their roles from before the last failover.
+        // A node that claims to be a master although no known sentinel promoted it has a diverged history, and is not eligible. The exception is when the
+        // configured master replicates from it, which means that all nodes restarted with their roles from before the last failover.
         if (replica.ReportedRole == InstanceRole.Master && replica.CameBack)
         {
             return master.ReportedRole == InstanceRole.Replica && master.FollowedAddress == replica.Address;
@@ -60,13 +64,15 @@ internal static class ReplicaSelection
             return false;
         }
 
-        // If the configured master now reports being a replica, the candidate's replication link may have been down for any length of time, so skip the checks of that link.
+        // If the configured master now reports being a replica, the candidate's replication link may have been down for any length of time, so skip the checks
+        // of that link.
         if (master.ReportedRole == InstanceRole.Replica)
         {
             return true;
         }
 
-        // Exclude a replica that has never synchronised. If promoted, it would serve an empty keyspace and make the old master discard its files, so the master gets until failover-timeout to return. In a shard with a quorum, the members' reports decide instead.
+        // Exclude a replica that has never synchronised. If promoted, it would serve an empty keyspace and make the old master discard its files, so the master
+        // gets until failover-timeout to return. In a shard with a quorum, the members' reports decide instead.
         if (replica is { ReportedRole: InstanceRole.Replica, Offset: 0, HasSynchronized: false } && !QuorumReplicaSelection.IsNeeded(monitor)
             && !(master.IsDown && now - master.DownSince >= monitor.Settings.FailoverTimeoutMs))
         {

@@ -10,7 +10,9 @@ internal static class RoleChangeCommands
 {
     public static void BecomeMaster(InstanceLink link) => Send(link, "NO", "ONE", disconnects: true);
 
-    /// <summary>Sends SLAVEOF NO ONE to a node that is already the master. Its clients are not disconnected, because they are connected to the right node.</summary>
+    /// <summary>
+    /// Sends SLAVEOF NO ONE to a node that is already the master. Its clients are not disconnected, because they are connected to the right node.
+    /// </summary>
     public static void RemainMaster(InstanceLink link) => Send(link, "NO", "ONE", disconnects: false);
 
     public static void Follow(InstanceLink link, HostPort master) =>
@@ -28,7 +30,10 @@ internal static class RoleChangeCommands
         "TIMEOUT",
         pauseMaxMs.ToString(System.Globalization.CultureInfo.InvariantCulture));
 
-    /// <summary>Disconnects an instance's clients, so that they look up the master again. This is also needed after a master has handed over its role with FAILOVER, which leaves its clients connected.</summary>
+    /// <summary>
+    /// Disconnects an instance's clients, so that they look up the master again. This is also needed after a master has handed over its role with FAILOVER,
+    /// which leaves its clients connected.
+    /// </summary>
     public static void DisconnectClients(InstanceLink link)
     {
         link.Send(SentCommandPurpose.Discard, "CLIENT", "KILL", "TYPE", "normal");

@@ -1,12 +1,18 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Decides when a master counts as down although it answers PING. A master does if it no longer belongs to its shard. In a shard with a quorum, it also does if it cannot serve while the other data nodes could, or if another node must lead after an operator has accepted a data loss.</summary>
+/// <summary>
+/// Decides when a master counts as down although it answers PING. A master does if it no longer belongs to its shard. In a shard with a quorum, it also does if
+/// it cannot serve while the other data nodes could, or if another node must lead after an operator has accepted a data loss.
+/// </summary>
 /// <remarks>
 /// A sentinel cannot see whether the replicas reach each other. If the successor turns out to be cut off as well, further attempts back off exponentially.
 /// </remarks>
 internal sealed class UnfitMasterDetector(MonitorState monitor)
 {
-    /// <summary>The minimum time that a master must be unable to serve before it counts as down. It lets replicas that have just come back reconnect, and the master report that they have.</summary>
+    /// <summary>
+    /// The minimum time that a master must be unable to serve before it counts as down. It lets replicas that have just come back reconnect, and the master
+    /// report that they have.
+    /// </summary>
     private const long GraceMinMs = 3_000;
 
     private const long SecondAttemptMs = 30_000;

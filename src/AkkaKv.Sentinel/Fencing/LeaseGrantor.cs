@@ -42,16 +42,25 @@ internal sealed class LeaseGrantor
     /// <summary>Whether this sentinel has no valid grant to the current master, and so may take part in replacing it.</summary>
     public bool IsFree => _holder is null;
 
-    /// <summary>Whether the master refuses connections, but this sentinel still waits for the master's lease to expire. In a shard with a quorum, a refused connection is no proof that the master is dead.</summary>
+    /// <summary>
+    /// Whether the master refuses connections, but this sentinel still waits for the master's lease to expire. In a shard with a quorum, a refused connection
+    /// is no proof that the master is dead.
+    /// </summary>
     public bool IsWaitingOutPromise => _holder is { Epoch: > 0 } holder && _monitor.Master.Link.IsRefusedAfterLoss && !IsSuccessor(AddressOf(holder));
 
     /// <inheritdoc cref="ProcessExitDetector.EndedRunId"/>
     public string EndedRunId => _witness.EndedRunId;
 
-    /// <summary>The next time at which this sentinel must act on the lease that it granted: when the grant expires, or earlier to check whether the holder's process has exited.</summary>
+    /// <summary>
+    /// The next time at which this sentinel must act on the lease that it granted: when the grant expires, or earlier to check whether the holder's process has
+    /// exited.
+    /// </summary>
     public long NextDeadline => _holder is not null ? Math.Min(_until, _witness.NextDeadline) : long.MaxValue;
 
-    /// <summary>The lease duration: down-after-milliseconds minus the longest PING interval. The down timer runs from the master's last reply, so it can fire up to one PING interval early relative to the master's death. The shorter lease has expired by then, and does not delay the failover.</summary>
+    /// <summary>
+    /// The lease duration: down-after-milliseconds minus the longest PING interval. The down timer runs from the master's last reply, so it can fire up to one
+    /// PING interval early relative to the master's death. The shorter lease has expired by then, and does not delay the failover.
+    /// </summary>
     private long LengthMs => Math.Clamp(_monitor.Settings.DownAfterMs * 4 / 5, _monitor.Timings.LeaseMinMs, _monitor.Timings.LeaseMaxMs);
 
     /// <summary>Whether the sender of a lease message holds this sentinel's lease grant.</summary>
@@ -79,7 +88,10 @@ internal sealed class LeaseGrantor
         }
     }
 
-    /// <summary>Records that this sentinel has voted for a failover. Until the failover ends, the old master gets no lease if it is presumed dead, or if it has restarted since.</summary>
+    /// <summary>
+    /// Records that this sentinel has voted for a failover. Until the failover ends, the old master gets no lease if it is presumed dead, or if it has
+    /// restarted since.
+    /// </summary>
     public void VotedForReplacement(bool isDead) => _replacement = (isDead, _monitor.Now + _monitor.Timings.ElectionTimeoutMs);
 
     /// <summary>Releases the lease grant of a master process that is proven to have exited. Call it before down detection.</summary>
@@ -116,14 +128,18 @@ internal sealed class LeaseGrantor
             _monitor.HasUnknownLeaseHolder = false;
         }
 
-        // Any lease that this sentinel granted to a node other than the master has expired by now, so clear the note about it on disk. This is done later than necessary, so that the disk write does not delay a failover.
+        // Any lease that this sentinel granted to a node other than the master has expired by now, so clear the note about it on disk. This is done later than
+        // necessary, so that the disk write does not delay a failover.
         if (_monitor.PromisedElsewhereSince is { } since && _monitor.Now - since >= _monitor.Timings.LeaseMaxMs)
         {
             _monitor.Persist();
         }
     }
 
-    /// <summary>Answers the waiting lease requests that can be granted. Call it after the sentinel has otherwise finished handling an event, so that the state on which a grant depends is persisted before the grant is sent.</summary>
+    /// <summary>
+    /// Answers the waiting lease requests that can be granted. Call it after the sentinel has otherwise finished handling an event, so that the state on which
+    /// a grant depends is persisted before the grant is sent.
+    /// </summary>
     public void Grant()
     {
         for (var index = _waiting.Count - 1; index >= 0; index--)
@@ -245,7 +261,10 @@ internal sealed class LeaseGrantor
             && (_monitor.Now < replacement.Until || _schedule.ActiveLeader() is not null);
     }
 
-    /// <summary>Whether the failover leader that this sentinel voted for is promoting the node at the given address. This lets the node get its lease before the leader announces the new master, which saves a few milliseconds in every failover.</summary>
+    /// <summary>
+    /// Whether the failover leader that this sentinel voted for is promoting the node at the given address. This lets the node get its lease before the leader
+    /// announces the new master, which saves a few milliseconds in every failover.
+    /// </summary>
     private bool IsSuccessor(HostPort address)
     {
         if (_failover.State >= FailoverState.SendReplicaOfNoOne)
@@ -259,7 +278,12 @@ internal sealed class LeaseGrantor
             && hello.FailoverEpoch == _monitor.LeaderEpoch;
     }
 
-    /// <summary>Whether the lease holder counts as dead because its connection broke and a reconnection was refused. This requires a direct connection, as a proxy could also refuse. The reconnection must have started after the holder's first lease grant, or it may have been aimed at an earlier process at the same address. A firewall can refuse connections to a live master too, so a shard with a quorum, which guarantees that reads are never stale, does not use this evidence: its grant lasts until it expires or <see cref="ProcessExitDetector"/> proves the exit.</summary>
+    /// <summary>
+    /// Whether the lease holder counts as dead because its connection broke and a reconnection was refused. This requires a direct connection, as a proxy could
+    /// also refuse. The reconnection must have started after the holder's first lease grant, or it may have been aimed at an earlier process at the same
+    /// address. A firewall can refuse connections to a live master too, so a shard with a quorum, which guarantees that reads are never stale, does not use
+    /// this evidence: its grant lasts until it expires or <see cref="ProcessExitDetector"/> proves the exit.
+    /// </summary>
     private bool IsDead(LeaseRequest holder) => holder.IsDirect
         && holder.Epoch == 0
         && _monitor.Settings.TrustHardEvidence

@@ -12,7 +12,9 @@ public abstract record LeaseMessage(string MasterName, string RunId, int Term);
 /// <param name="MasterName">The name under which the sentinels watch the master.</param>
 /// <param name="RunId">The run id of the master process that requests the lease.</param>
 /// <param name="Term">Counts how often the requesting process has become a master.</param>
-/// <param name="AskedAt">The time of the request on the master's clock, echoed in the answer. The master counts its lease from this time, which is earlier than the sentinel's grant.</param>
+/// <param name="AskedAt">
+/// The time of the request on the master's clock, echoed in the answer. The master counts its lease from this time, which is earlier than the sentinel's grant.
+/// </param>
 /// <param name="Address">The address of the master that requests the lease.</param>
 /// <param name="IsDirect">No proxy or NAT is between the sentinels and the master, so a refused connection proves that the process is gone.</param>
 public sealed record LeaseRequest(string MasterName, string RunId, int Term, long AskedAt, HostPort Address, bool IsDirect)
@@ -33,7 +35,10 @@ public sealed record LeaseRequest(string MasterName, string RunId, int Term, lon
     /// </summary>
     public string Beacon { get; init; } = "";
 
-    /// <summary>The cluster id of the master that requests the lease. It lets a sentinel refuse a master from another cluster even before that master has announced itself. Empty if the master has no cluster id or runs an older release.</summary>
+    /// <summary>
+    /// The cluster id of the master that requests the lease. It lets a sentinel refuse a master from another cluster even before that master has announced
+    /// itself. Empty if the master has no cluster id or runs an older release.
+    /// </summary>
     public string ClusterId { get; init; } = "";
 }
 
@@ -43,7 +48,10 @@ public sealed record LeaseReturned(string MasterName, string RunId, int Term) : 
 /// <summary>A master that is about to stop asks for a handover to a replica.</summary>
 public sealed record HandoverRequest(string MasterName, string RunId, int Term) : LeaseMessage(MasterName, RunId, Term)
 {
-    /// <summary>Whether the master asks for the handover because another node has more data. That node should then be promoted without waiting for it to catch up with the master.</summary>
+    /// <summary>
+    /// Whether the master asks for the handover because another node has more data. That node should then be promoted without waiting for it to catch up with
+    /// the master.
+    /// </summary>
     public bool LacksData { get; init; }
 }
 
@@ -66,6 +74,9 @@ public sealed record LeaseGrant(string MasterName, string RunId, int Term, long 
     /// <summary>Whether the shard's quorum has ever acknowledged writes.</summary>
     public bool IsEstablished { get; init; }
 
-    /// <summary>The version of the slot map that the granting sentinel has accepted; 0 if the cluster has no shards. A master that knows only an older version may have lost slots, and must not serve.</summary>
+    /// <summary>
+    /// The version of the slot map that the granting sentinel has accepted; 0 if the cluster has no shards. A master that knows only an older version may have
+    /// lost slots, and must not serve.
+    /// </summary>
     public long SlotMap { get; init; }
 }

@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>The sequence number (epoch) of a master in a shard with a quorum. A sentinel grants each number only once, to one node for one term as master, and persists the grant before it answers. Any two majorities share a sentinel, so the numbers are unique and increasing.</summary>
+/// <summary>
+/// The sequence number (epoch) of a master in a shard with a quorum. A sentinel grants each number only once, to one node for one term as master, and persists
+/// the grant before it answers. Any two majorities share a sentinel, so the numbers are unique and increasing.
+/// </summary>
 /// <param name="Number">The largest epoch that this sentinel has granted; 0: none.</param>
 /// <param name="Holder">The run id and term of the master to which the epoch was granted.</param>
 /// <param name="IsEstablished">Whether the quorum has ever acknowledged writes. If so, a master must have the data of a majority of the data nodes.</param>
@@ -23,7 +26,10 @@ public sealed record MasterEpoch(long Number, string Holder, bool IsEstablished)
     /// </summary>
     public MasterEpoch AfterLoss() => new(Number + 1, "", IsEstablished: false);
 
-    /// <summary>Merges this master epoch state with the one that another sentinel reports. Once the quorum has acknowledged writes, <c>IsEstablished</c> stays set in later epochs, even if the reporting sentinel does not know of those writes. Only a user's acceptance of data loss clears it.</summary>
+    /// <summary>
+    /// Merges this master epoch state with the one that another sentinel reports. Once the quorum has acknowledged writes, <c>IsEstablished</c> stays set in
+    /// later epochs, even if the reporting sentinel does not know of those writes. Only a user's acceptance of data loss clears it.
+    /// </summary>
     public MasterEpoch After(MasterEpoch heard)
     {
         if (heard.Number > Number)

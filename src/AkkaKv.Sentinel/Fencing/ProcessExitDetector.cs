@@ -11,7 +11,10 @@ namespace AkkaKv.Sentinel;
 /// </remarks>
 internal sealed class ProcessExitDetector(MonitorState monitor)
 {
-    /// <summary>How often to check whether the master's process still holds its beacon, a kernel-held name that vanishes when the process exits. One check is not enough: the kernel closes a process's sockets one by one, so the beacon may briefly outlast the connection.</summary>
+    /// <summary>
+    /// How often to check whether the master's process still holds its beacon, a kernel-held name that vanishes when the process exits. One check is not
+    /// enough: the kernel closes a process's sockets one by one, so the beacon may briefly outlast the connection.
+    /// </summary>
     private const long ProbeEveryMs = 5;
 
     private LeaseRequest? _watched;

@@ -28,7 +28,8 @@ public sealed class UnwatchedLeaseGrantor(string myId, DeclaredVoters voters)
 
         _promises[request.MasterName] = (request, now + LengthMs);
 
-        // The sentinel saves nothing about a master that it does not watch, so its lease grant always says that the shard's quorum has acknowledged writes before. Otherwise the master could conclude that the shard is new.
+        // The sentinel saves nothing about a master that it does not watch, so its lease grant always says that the shard's quorum has acknowledged writes
+        // before. Otherwise the master could conclude that the shard is new.
         return new LeaseGrant(
             request.MasterName, request.RunId, request.Term, request.AskedAt, myId, LengthMs, voters.HasRedisSentinels ? 0 : voters.Majority)
         {

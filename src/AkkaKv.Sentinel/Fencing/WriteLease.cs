@@ -6,7 +6,10 @@ namespace AkkaKv.Sentinel;
 /// A master's side of its lease: renews it in time, counts the sentinels' grants, and knows until when a majority's grants are valid. Any two majorities share
 /// a sentinel, which grants to one node at a time, so two masters never hold a lease at once.
 /// </summary>
-/// <remarks>The master measures each lease grant from the time it sent the request, and shortens it by 10 %. The grant therefore expires on the master before it does on the sentinel, as long as no clock runs more than 5 % fast or slow. All times are milliseconds of the master's monotonic clock.</remarks>
+/// <remarks>
+/// The master measures each lease grant from the time it sent the request, and shortens it by 10 %. The grant therefore expires on the master before it does on
+/// the sentinel, as long as no clock runs more than 5 % fast or slow. All times are milliseconds of the master's monotonic clock.
+/// </remarks>
 /// <param name="masterName">The name under which the sentinels watch the master.</param>
 /// <param name="runId">The run id of the master's process.</param>
 /// <param name="term">Counts how often the process became a master. Each term has its own lease; earlier grants are void.</param>
@@ -36,13 +39,20 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     /// <summary>The time until which the lease allows writes; in the past while the master has no lease.</summary>
     public long HeldUntil { get; private set; } = long.MinValue;
 
-    /// <summary>The time from which a master without a lease refuses writes instead of delaying them. The countdown starts only when a lease request is sent, so a process that resumes after a pause asks for the lease before it refuses any write.</summary>
+    /// <summary>
+    /// The time from which a master without a lease refuses writes instead of delaying them. The countdown starts only when a lease request is sent, so a
+    /// process that resumes after a pause asks for the lease before it refuses any write.
+    /// </summary>
     public long RefusesFrom { get; private set; } = long.MaxValue;
 
     /// <summary>The epoch under which this master holds its lease; see <see cref="MasterEpoch"/>. It is 0 if the shard does not use quorum writes.</summary>
     public long Epoch { get; private set; } = epoch;
 
-    /// <summary>The minimum slot map version that the master must know before it may serve, as reported in the sentinels' lease grants. Once a majority of the sentinels has accepted a map, every later majority of grants reports its version. The minimum can drop again if only a minority accepted a map that was then abandoned.</summary>
+    /// <summary>
+    /// The minimum slot map version that the master must know before it may serve, as reported in the sentinels' lease grants. Once a majority of the sentinels
+    /// has accepted a map, every later majority of grants reports its version. The minimum can drop again if only a minority accepted a map that was then
+    /// abandoned.
+    /// </summary>
     public long SlotMap { get; private set; }
 
     /// <summary>
@@ -87,7 +97,8 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
             RefusesFrom = now + (HeldUntil == long.MinValue ? FirstWriteWaitMs : WriteWaitMs);
         }
 
-        // Align lease renewals to the shared timer period. If the next request were simply scheduled relative to now, renewals would drift off that period whenever the renewal interval equals the retry interval.
+        // Align lease renewals to the shared timer period. If the next request were simply scheduled relative to now, renewals would drift off that period
+        // whenever the renewal interval equals the retry interval.
         _askAt = now < HeldUntil ? AlignedPeriod.After(now, RetryMs) : now + RetryMs;
         return new LeaseRequest(masterName, runId, term, now, address, IsDirect) { Epoch = Epoch, Establishes = Establishes };
     }
@@ -122,7 +133,8 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         var end = MajorityExpiry(now);
         if (SlotMap > 0 && now >= HeldUntil && end > now)
         {
-            // A majority has just granted the lease, but another master may have held it until now and changed the slot map, so some grants may report an outdated map version. Ask again, and use the lease only after a majority has granted it a second time.
+            // A majority has just granted the lease, but another master may have held it until now and changed the slot map, so some grants may report an
+            // outdated map version. Ask again, and use the lease only after a majority has granted it a second time.
             if (_confirmedFrom is null)
             {
                 _confirmedFrom = _askAt = now + 1;
@@ -142,7 +154,10 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         _askAt = Math.Max(_askAt, Math.Min(AlignedPeriod.After(grant.AskedAt, Math.Max(1, grant.LengthMs / 4)), HeldUntil));
     }
 
-    /// <summary>Makes this master ask the sentinels for a higher epoch, because another master has already used its epoch or a later one. Does nothing while this master holds the lease, since the other master then cannot have had a majority.</summary>
+    /// <summary>
+    /// Makes this master ask the sentinels for a higher epoch, because another master has already used its epoch or a later one. Does nothing while this master
+    /// holds the lease, since the other master then cannot have had a majority.
+    /// </summary>
     private void ClaimHigherEpoch(long taken, long now)
     {
         if (Epoch == 0 || taken < Epoch || now < HeldUntil)
@@ -151,7 +166,8 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         }
 
         Epoch = taken + 1;
-        // Stop telling the sentinels that the quorum holds acknowledged writes, because none is committed in the new epoch yet. The claim would undo an operator's recent acceptance of data loss.
+        // Stop telling the sentinels that the quorum holds acknowledged writes, because none is committed in the new epoch yet. The claim would undo an
+        // operator's recent acceptance of data loss.
         Establishes = false;
         _grants.Clear();
         _askAt = now;

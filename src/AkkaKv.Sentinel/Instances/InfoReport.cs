@@ -19,7 +19,9 @@ internal sealed class InfoReport
 
     public bool MasterLinkUp { get; private set; }
 
-    /// <summary>How long the replica's link to its master has been down, in milliseconds. It is -1000 if there never was a link, because Redis then reports -1 seconds.</summary>
+    /// <summary>
+    /// How long the replica's link to its master has been down, in milliseconds. It is -1000 if there never was a link, because Redis then reports -1 seconds.
+    /// </summary>
     public long MasterLinkDownMs { get; private set; }
 
     public int? Priority { get; private set; }

@@ -68,7 +68,9 @@ internal sealed class InstanceLink
 
     public long CreatedAt { get; }
 
-    /// <summary>Whether the instance's last INFO showed this sentinel's current cluster id, in which case the instance accepts this sentinel's commands.</summary>
+    /// <summary>
+    /// Whether the instance's last INFO showed this sentinel's current cluster id, in which case the instance accepts this sentinel's commands.
+    /// </summary>
     public bool SharesClusterId => _matchedId == _monitor.Identity.ClusterId;
 
     /// <summary>When the oldest unanswered PING was due or sent; null if the last one got a valid reply.</summary>
@@ -280,7 +282,8 @@ internal sealed class InstanceLink
     /// <summary>Records a busy notice: the instance is alive, but too busy to answer PING.</summary>
     public void OnBusyNotice()
     {
-        // Use the busy notice's delay as a sample for the adaptive down timeout. A master that is busy most of the time answers few PINGs, so only its busy notices show how overloaded its machine is.
+        // Use the busy notice's delay as a sample for the adaptive down timeout. A master that is busy most of the time answers few PINGs, so only its busy
+        // notices show how overloaded its machine is.
         NoteLateness();
         _atWorkAt = _monitor.Now;
     }

@@ -24,7 +24,10 @@ public sealed record QuorumReport(string Name, long Epoch, bool IsWhole, IReadOn
     /// <summary>The flags of the quorum report in INFO, each written only while it is set. Older versions ignore them.</summary>
     private string Flags => (IsLoading ? "loading=1," : "") + (HasUnmarkedKeys ? "unmarked_keys=1," : "") + (IsCutOff ? "cut_off=1," : "");
 
-    /// <summary>Parses the INFO field quorum_standing (<c>epoch=…,whole=…,name=…,members=… …</c>). Returns null if it lists no members, which means that the node has no quorum.</summary>
+    /// <summary>
+    /// Parses the INFO field quorum_standing (<c>epoch=…,whole=…,name=…,members=… …</c>). Returns null if it lists no members, which means that the node has no
+    /// quorum.
+    /// </summary>
     public static QuorumReport? TryRead(ReadOnlySpan<char> text)
     {
         var (name, epoch, isWhole, members) = ("", 0L, false, Array.Empty<string>());

@@ -2,7 +2,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The state that a sentinel keeps for any monitored instance, master or replica: its connection, run id, reported role, and whether it is down.</summary>
+/// <summary>
+/// The state that a sentinel keeps for any monitored instance, master or replica: its connection, run id, reported role, and whether it is down.
+/// </summary>
 internal abstract class WatchedInstance
 {
     protected WatchedInstance(MonitorState monitor, InstanceLink link, InstanceRole expectedRole)
@@ -42,7 +44,10 @@ internal abstract class WatchedInstance
     /// <summary>Whether the instance has recently pushed its status.</summary>
     public bool PushesStatus => StatusAt is { } at && Monitor.Now - at <= 3 * Monitor.Timings.StatusPeriodMs;
 
-    /// <summary>A lower bound for the time at which the sentinel requested the instance's latest known state. It shows whether the instance's replication offset is recent enough to compare in a failover.</summary>
+    /// <summary>
+    /// A lower bound for the time at which the sentinel requested the instance's latest known state. It shows whether the instance's replication offset is
+    /// recent enough to compare in a failover.
+    /// </summary>
     public long? RefreshAskedAt { get; set; }
 
     /// <summary>The instance's quorum member state; null if the shard has no quorum.</summary>
@@ -58,7 +63,10 @@ internal abstract class WatchedInstance
 
     public long DownSince { get; private set; }
 
-    /// <summary>Whether the instance has been down or has restarted since it last reported its configured role. If so, a different role that it reports now is not the result of a failover in progress.</summary>
+    /// <summary>
+    /// Whether the instance has been down or has restarted since it last reported its configured role. If so, a different role that it reports now is not the
+    /// result of a failover in progress.
+    /// </summary>
     public bool CameBack { get; set; }
 
     public bool ScriptKillSent => ScriptKillSentAt is not null;
@@ -119,7 +127,9 @@ internal abstract class WatchedInstance
         Link.Send(SentCommandPurpose.Discard, "SCRIPT", "KILL");
     }
 
-    /// <summary>When a node changes between master and replica, copies what the sentinel knows about it from the object that tracked it in its former role.</summary>
+    /// <summary>
+    /// When a node changes between master and replica, copies what the sentinel knows about it from the object that tracked it in its former role.
+    /// </summary>
     protected void Inherit(WatchedInstance former)
     {
         RunId = former.RunId;

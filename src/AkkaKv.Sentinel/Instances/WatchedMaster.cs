@@ -10,7 +10,9 @@ internal sealed class WatchedMaster : WatchedInstance
     {
     }
 
-    /// <summary>Creates the sentinel's state for a new master from its state for the promoted replica, keeping the process identity and the connection.</summary>
+    /// <summary>
+    /// Creates the sentinel's state for a new master from its state for the promoted replica, keeping the process identity and the connection.
+    /// </summary>
     public WatchedMaster(MonitorState monitor, WatchedReplica promoted)
         : base(monitor, promoted.Link, InstanceRole.Master)
     {
@@ -21,10 +23,15 @@ internal sealed class WatchedMaster : WatchedInstance
     /// <summary>The master's last reported replication offset.</summary>
     public long Offset { get; set; }
 
-    /// <summary>Whether another sentinel has also reported this master, which shows that it belongs to this cluster. An address known only from this sentinel's configuration could be another cluster's master.</summary>
+    /// <summary>
+    /// Whether another sentinel has also reported this master, which shows that it belongs to this cluster. An address known only from this sentinel's
+    /// configuration could be another cluster's master.
+    /// </summary>
     public bool IsConfirmed { get; set; }
 
-    /// <summary>Whether this sentinel has ever seen the node act as a master. If so, a different role now is a real role change and not a configuration mistake.</summary>
+    /// <summary>
+    /// Whether this sentinel has ever seen the node act as a master. If so, a different role now is a real role change and not a configuration mistake.
+    /// </summary>
     public bool WasMaster { get; set; }
 
     /// <summary>The master's last INFO said that it refuses writes because it has no lease.</summary>

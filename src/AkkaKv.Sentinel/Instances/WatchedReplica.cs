@@ -31,7 +31,8 @@ internal sealed class WatchedReplica : WatchedInstance
         : base(monitor, former.Link, InstanceRole.Replica)
     {
         Inherit(former);
-        // The former master still reports the master role, or will once it is back. Flag it, so that this is not mistaken for a promotion by a running failover.
+        // The former master still reports the master role, or will once it is back. Flag it, so that this is not mistaken for a promotion by a running
+        // failover.
         CameBack = true;
     }
 
@@ -86,7 +87,9 @@ internal sealed class WatchedReplica : WatchedInstance
 
     public bool IsAnnounced { get; set; } = true;
 
-    /// <summary>Whether the replica's address was reported by the replica itself or by its master, rather than configured or learned from another sentinel.</summary>
+    /// <summary>
+    /// Whether the replica's address was reported by the replica itself or by its master, rather than configured or learned from another sentinel.
+    /// </summary>
     public bool IsReported { get; set; }
 
     /// <summary>Whether this supposed replica is really the master itself, known under another address.</summary>

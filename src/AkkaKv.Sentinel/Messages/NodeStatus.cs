@@ -34,7 +34,9 @@ public sealed record NodeStatus(
     long ReplicationOffset,
     int Priority)
 {
-    /// <summary>Whether the replica failed to execute some of its master's commands, so that its data may differ from the master's even at the same replication offset.</summary>
+    /// <summary>
+    /// Whether the replica failed to execute some of its master's commands, so that its data may differ from the master's even at the same replication offset.
+    /// </summary>
     public bool MayDiffer { get; init; }
 
     /// <summary>The node's quorum member state; null if the shard has no quorum.</summary>

@@ -52,10 +52,16 @@ public sealed record SentinelHello(
     /// <summary>The run id of a master process that is proven to have exited (see <see cref="ProcessExitDetector"/>); empty if there is none.</summary>
     public string EndedRunId { get; init; } = "";
 
-    /// <summary>The replicas that the sending sentinel is connected to. A sentinel that lost its state discovers replicas from this list if the master is gone or does not list them.</summary>
+    /// <summary>
+    /// The replicas that the sending sentinel is connected to. A sentinel that lost its state discovers replicas from this list if the master is gone or does
+    /// not list them.
+    /// </summary>
     public AddressSet Replicas { get; init; } = AddressSet.Empty;
 
-    /// <summary>The latest epoch that the sender knows to have been granted to the shard's master, so that a sentinel that lost its state does not grant the same epoch again.</summary>
+    /// <summary>
+    /// The latest epoch that the sender knows to have been granted to the shard's master, so that a sentinel that lost its state does not grant the same epoch
+    /// again.
+    /// </summary>
     public MasterEpoch MasterEpoch { get; init; } = MasterEpoch.None;
 }
 
@@ -71,7 +77,10 @@ public sealed record ReplicaForgotten(string MasterName, string SenderId, HostPo
 /// <summary>A candidate's request for a vote in an election epoch. It includes the epoch of the candidate's master configuration.</summary>
 public sealed record VoteRequest(string MasterName, string SenderId, long Epoch, long ConfigEpoch) : PeerMessage(MasterName, SenderId)
 {
-    /// <summary>Whether a sentinel may vote without waiting for the write lease that it granted the master to expire. True if a user requested the failover, or if the master reports that it now replicates another node, which may already hold the lease and is allowed to keep it.</summary>
+    /// <summary>
+    /// Whether a sentinel may vote without waiting for the write lease that it granted the master to expire. True if a user requested the failover, or if the
+    /// master reports that it now replicates another node, which may already hold the lease and is allowed to keep it.
+    /// </summary>
     public bool SparesLease { get; init; }
 }
 

@@ -135,5 +135,8 @@ public sealed record IdentityChanged(SentinelIdentity Identity) : SentinelInput;
 /// <summary>SENTINEL SIMULATE-FAILURE: 1 crash after being elected, 2 crash after the promotion, 3 both.</summary>
 public sealed record SimulateFailureRequested(int Flags) : SentinelInput;
 
-/// <summary>The sentinel stops monitoring the master, because of SENTINEL REMOVE or a shutdown. Its connections to the instances are closed, and a last event is published if a user removed the master.</summary>
+/// <summary>
+/// The sentinel stops monitoring the master, because of SENTINEL REMOVE or a shutdown. Its connections to the instances are closed, and a last event is
+/// published if a user removed the master.
+/// </summary>
 public sealed record MonitoringEnded(bool IsRemoved) : SentinelInput;

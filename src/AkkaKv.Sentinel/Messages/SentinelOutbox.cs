@@ -2,7 +2,10 @@ using System.Collections;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The ordered list of actions, such as sending messages, that the sentinel's state machine asks its caller to perform. The caller reuses the list; it is not thread-safe.</summary>
+/// <summary>
+/// The ordered list of actions, such as sending messages, that the sentinel's state machine asks its caller to perform. The caller reuses the list; it is not
+/// thread-safe.
+/// </summary>
 public sealed class SentinelOutbox : IReadOnlyList<SentinelEffect>
 {
     private readonly List<SentinelEffect> _effects = [];

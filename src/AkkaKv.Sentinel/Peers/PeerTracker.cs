@@ -106,7 +106,10 @@ internal sealed class PeerTracker(
         YieldTo(hello);
     }
 
-    /// <summary>Adopts a newer master address and config epoch that a data node remembers, as if another sentinel had announced them, because all sentinels may have lost their state. A master that this sentinel does not monitor is not adopted, because the shard may have been recreated on other nodes.</summary>
+    /// <summary>
+    /// Adopts a newer master address and config epoch that a data node remembers, as if another sentinel had announced them, because all sentinels may have
+    /// lost their state. A master that this sentinel does not monitor is not adopted, because the shard may have been recreated on other nodes.
+    /// </summary>
     public void OnRecalled(NewerConfigurationReported recalled)
     {
         if (recalled.ConfigEpoch <= monitor.ConfigEpoch || failover.IsRunning || schedule.ActiveLeader() is not null)
@@ -146,7 +149,9 @@ internal sealed class PeerTracker(
         peer.CandidacyHeardAt = monitor.Now;
     }
 
-    /// <summary>Sends this sentinel's hello message to its peers if the message has changed or its period has elapsed. Call it after handling each event.</summary>
+    /// <summary>
+    /// Sends this sentinel's hello message to its peers if the message has changed or its period has elapsed. Call it after handling each event.
+    /// </summary>
     public void SendHelloIfDue()
     {
         ForgetReplaced();
@@ -168,7 +173,8 @@ internal sealed class PeerTracker(
         monitor.CurrentEpoch,
         monitor.CurrentAddress,
         monitor.ConfigEpoch,
-        // Do not report the master as down while this sentinel is in TILT mode, when its judgement is unreliable, or while it cannot vote yet, when the report would only cause elections that fail.
+        // Do not report the master as down while this sentinel is in TILT mode, when its judgement is unreliable, or while it cannot vote yet, when the report
+        // would only cause elections that fail.
         monitor.Master.IsDown && !monitor.InTilt && !leases.IsWaitingOutPromise && monitor.CurrentAddress == monitor.Master.Address,
         monitor.Leader,
         monitor.LeaderEpoch,
@@ -181,7 +187,10 @@ internal sealed class PeerTracker(
         EndedRunId = leases.EndedRunId,
     };
 
-    /// <summary>The replicas that this sentinel is connected to. The set is rebuilt only when it changes, because it is part of the hello message, which is checked for changes after every event.</summary>
+    /// <summary>
+    /// The replicas that this sentinel is connected to. The set is rebuilt only when it changes, because it is part of the hello message, which is checked for
+    /// changes after every event.
+    /// </summary>
     private AddressSet ConnectedReplicas()
     {
         var count = 0;
@@ -241,14 +250,18 @@ internal sealed class PeerTracker(
         }
 
         monitor.Master.IsConfirmed = true;
-        // Persist the confirmation of the master's address only if no failover has ever happened and the confirming sentinel is already known. Otherwise there is no need: a master chosen by failover counts as confirmed, and discovering a sentinel saves the state anyway.
+        // Persist the confirmation of the master's address only if no failover has ever happened and the confirming sentinel is already known. Otherwise there
+        // is no need: a master chosen by failover counts as confirmed, and discovering a sentinel saves the state anyway.
         if (monitor.ConfigEpoch == 0 && monitor.FindPeer(hello.SenderId) is not null)
         {
             monitor.Persist();
         }
     }
 
-    /// <summary>Warns that two sentinels name different masters in the same config epoch, which happens only if they were configured with different addresses. Unlike Redis, which is silent, this repeats the warning until a failover or the nodes' reported roles settle the conflict.</summary>
+    /// <summary>
+    /// Warns that two sentinels name different masters in the same config epoch, which happens only if they were configured with different addresses. Unlike
+    /// Redis, which is silent, this repeats the warning until a failover or the nodes' reported roles settle the conflict.
+    /// </summary>
     private void Dispute(SentinelHello hello, PeerSentinel peer)
     {
         if (monitor.Now - _disputeLoggedAt < 10_000)
@@ -275,7 +288,10 @@ internal sealed class PeerTracker(
         }
     }
 
-    /// <summary>Removes any known sentinel at the address of a new one, as Redis does; used when the voters are discovered rather than configured. The old entry would never be marked down, because the new sentinel answers its PINGs.</summary>
+    /// <summary>
+    /// Removes any known sentinel at the address of a new one, as Redis does; used when the voters are discovered rather than configured. The old entry would
+    /// never be marked down, because the new sentinel answers its PINGs.
+    /// </summary>
     private void ForgetFormer(HostPort address)
     {
         while (monitor.Peers.Find(peer => peer.Address == address) is { } former)

@@ -40,7 +40,10 @@ internal sealed class RedisSentinelPeers(MonitorState monitor, PeerTracker peers
         }
     }
 
-    /// <summary>Maintains the connections used to talk to Redis Sentinel peers, and sends any hello messages and queries that are due. Call it each time the master's monitor has handled an input.</summary>
+    /// <summary>
+    /// Maintains the connections used to talk to Redis Sentinel peers, and sends any hello messages and queries that are due. Call it each time the master's
+    /// monitor has handled an input.
+    /// </summary>
     public void Maintain()
     {
         if (!monitor.Voters.HasRedisSentinels)
@@ -80,7 +83,10 @@ internal sealed class RedisSentinelPeers(MonitorState monitor, PeerTracker peers
         Find(number)?.Link.Failed();
     }
 
-    /// <summary>Handles a reply on a connection used to talk to Redis Sentinel peers; a PONG shows that the peer is alive. Returns false if the reply arrived on any other connection.</summary>
+    /// <summary>
+    /// Handles a reply on a connection used to talk to Redis Sentinel peers; a PONG shows that the peer is alive. Returns false if the reply arrived on any
+    /// other connection.
+    /// </summary>
     public bool Answered(ReplyArrived reply)
     {
         if (Find(reply.Link) is not { } sentinel)

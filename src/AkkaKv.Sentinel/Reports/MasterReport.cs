@@ -32,7 +32,9 @@ public sealed record MasterReport(
     /// <summary>The number of quorum members, of which a majority confirms each write; 0 without a quorum.</summary>
     public int DataNodesCounting { get; init; }
 
-    /// <summary>Whether the shard may have acknowledged writes through its quorum that must still be preserved, because no operator has agreed to lose them.</summary>
+    /// <summary>
+    /// Whether the shard may have acknowledged writes through its quorum that must still be preserved, because no operator has agreed to lose them.
+    /// </summary>
     public bool HasPast { get; init; }
 
     /// <summary>Builds the report on the master that a monitor watches.</summary>

@@ -82,7 +82,8 @@ internal static class InstanceFields
         }
 
         flags.Add("sentinel");
-        // Report a peer sentinel as disconnected whenever it is down. There is no dedicated connection to a peer, so its silence is the only sign that it is unreachable.
+        // Report a peer sentinel as disconnected whenever it is down. There is no dedicated connection to a peer, so its silence is the only sign that it is
+        // unreachable.
         if (peer.IsDown)
         {
             flags.Add("disconnected");

@@ -113,7 +113,8 @@ public static class MasterCommands
         }
         else if (!monitor.MayVote)
         {
-            // This sentinel has lost its saved state and may already have voted in the next epoch, so it must not start an election yet. Redis has no equivalent error.
+            // This sentinel has lost its saved state and may already have voted in the next epoch, so it must not start an election yet. Redis has no
+            // equivalent error.
             reply.Error("TRYAGAIN This Sentinel started without its state and has not heard from all the others yet");
         }
         else

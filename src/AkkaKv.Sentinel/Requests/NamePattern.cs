@@ -40,7 +40,10 @@ public static class NamePattern
         return p == pattern.Length;
     }
 
-    /// <summary>Matches a character against one element of a glob pattern, and advances <paramref name="position"/> past that element. If there is no match, the position is undefined.</summary>
+    /// <summary>
+    /// Matches a character against one element of a glob pattern, and advances <paramref name="position"/> past that element. If there is no match, the
+    /// position is undefined.
+    /// </summary>
     private static bool MatchesOne(ReadOnlySpan<char> pattern, ref int position, char character)
     {
         switch (pattern[position])

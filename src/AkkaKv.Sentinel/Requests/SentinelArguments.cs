@@ -4,7 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The arguments of a request to the sentinel's RESP port, as strings. They are copied out of the receive buffer because they are passed between actors; such requests are small and rare.</summary>
+/// <summary>
+/// The arguments of a request to the sentinel's RESP port, as strings. They are copied out of the receive buffer because they are passed between actors; such
+/// requests are small and rare.
+/// </summary>
 public sealed class SentinelArguments
 {
     private readonly string[] _items;

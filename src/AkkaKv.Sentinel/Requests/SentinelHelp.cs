@@ -29,7 +29,8 @@ internal static class SentinelHelp
         }
     }
 
-    // Whether a help line shows a command's syntax rather than its description. SENTINEL CONFIG and SENTINEL FAILOVER each have two forms but one table entry, so the second form is stored among the description lines.
+    // Whether a help line shows a command's syntax rather than its description. SENTINEL CONFIG and SENTINEL FAILOVER each have two forms but one table entry,
+    // so the second form is stored among the description lines.
     private static bool IsSyntax(string line) =>
         line.StartsWith("CONFIG GET", StringComparison.Ordinal) || line.StartsWith("FAILOVER ", StringComparison.Ordinal);
 }

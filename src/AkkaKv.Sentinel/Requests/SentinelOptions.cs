@@ -27,7 +27,10 @@ public sealed record SentinelOptions
     /// <summary>Space-separated names of the shards that are excluded from balancing.</summary>
     public string BalanceExcept { get; init; } = "";
 
-    /// <summary>The <c>awaits-restore</c> option: whether the cluster is still waiting to be restored from a backup; see <see cref="SentinelState.AwaitsRestore"/>. SENTINEL CONFIG SET can only turn it off.</summary>
+    /// <summary>
+    /// The <c>awaits-restore</c> option: whether the cluster is still waiting to be restored from a backup; see <see cref="SentinelState.AwaitsRestore"/>.
+    /// SENTINEL CONFIG SET can only turn it off.
+    /// </summary>
     public bool AwaitsRestore { get; init; }
 
     /// <summary>Whether SENTINEL SET may not change scripts. Only the configuration can set this, never a client.</summary>

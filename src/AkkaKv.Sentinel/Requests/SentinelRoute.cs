@@ -5,7 +5,9 @@ namespace AkkaKv.Sentinel;
 /// <param name="MasterNames">The masters whose monitors answer; exactly one unless the subcommand concerns every master.</param>
 public sealed record SentinelRoute(SentinelSubcommand Subcommand, IReadOnlyList<string> MasterNames)
 {
-    /// <summary>Whether the replies of the per-master monitors are combined into one array. The caller writes that array's header, using <see cref="ArrayLength"/>.</summary>
+    /// <summary>
+    /// Whether the replies of the per-master monitors are combined into one array. The caller writes that array's header, using <see cref="ArrayLength"/>.
+    /// </summary>
     public bool IsJoined => Subcommand.Target == SentinelCommandTarget.EveryMaster;
 
     /// <summary>The length of the array that joins the monitors' replies. INFO-CACHE has two elements for each master.</summary>

@@ -79,7 +79,10 @@ public sealed class SentinelSession
     /// <inheritdoc cref="PortAccessControl.LogInByCertificate"/>
     public void LogInByCertificate(IReadOnlyList<string> names, long now) => _access.LogInByCertificate(_login, names, Describe(now), now);
 
-    /// <summary>Executes a sentinel client's request if it concerns only the client's own connection. Otherwise the result tells the caller to pass the request to the sentinel.</summary>
+    /// <summary>
+    /// Executes a sentinel client's request if it concerns only the client's own connection. Otherwise the result tells the caller to pass the request to the
+    /// sentinel.
+    /// </summary>
     public SentinelRequestOutcome Execute(SentinelArguments request, long now)
     {
         LastRequestAt = now;

@@ -26,7 +26,10 @@ public enum SentinelCommandTarget
 public sealed record SentinelSubcommand(
     string Name, int Arity, SentinelCommandTarget Target, string Since, string? Syntax, params string[] Summary)
 {
-    /// <summary>All SENTINEL subcommands, in the order in which SENTINEL HELP lists them. An entry that is only an alias or another form of a subcommand has no syntax text.</summary>
+    /// <summary>
+    /// All SENTINEL subcommands, in the order in which SENTINEL HELP lists them. An entry that is only an alias or another form of a subcommand has no syntax
+    /// text.
+    /// </summary>
     public static IReadOnlyList<SentinelSubcommand> All { get; } =
     [
         new("accept-data-loss", 3, SentinelCommandTarget.Master, "AkkaKv", "ACCEPT-DATA-LOSS <master-name>",

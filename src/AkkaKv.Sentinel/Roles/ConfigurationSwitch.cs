@@ -10,7 +10,10 @@ internal sealed class ConfigurationSwitch(MonitorState monitor)
 {
     /// <summary>Makes another address the master.</summary>
     /// <param name="address">The new master's address.</param>
-    /// <param name="keepsFormer">Whether the former master and its replicas become replicas of the new master. False if no other sentinel ever reported the former master: those nodes may then belong to another cluster, and reconfiguring them would destroy their data, so they are no longer monitored.</param>
+    /// <param name="keepsFormer">
+    /// Whether the former master and its replicas become replicas of the new master. False if no other sentinel ever reported the former master: those nodes
+    /// may then belong to another cluster, and reconfiguring them would destroy their data, so they are no longer monitored.
+    /// </param>
     public void SwitchTo(HostPort address, bool keepsFormer = true)
     {
         var former = monitor.Master;
@@ -43,7 +46,8 @@ internal sealed class ConfigurationSwitch(MonitorState monitor)
         monitor.Announce(address);
         foreach (var instance in monitor.Instances)
         {
-            // After a master failure, delay INFO to the nodes that push their own status reports. Clients are waiting for those nodes right now, and INFO would only repeat the reports.
+            // After a master failure, delay INFO to the nodes that push their own status reports. Clients are waiting for those nodes right now, and INFO would
+            // only repeat the reports.
             if (former.IsDown && instance.PushesStatus)
             {
                 instance.Link.RequestInfoBy(monitor.Now + monitor.Timings.UrgentInfoPeriodMs);

@@ -55,7 +55,10 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverStateM
         Apply(replica, InfoReport.From(status), monitor.Now);
     }
 
-    /// <summary>Treats a lease request from the replica being promoted as proof that it is now the master. The request arrives before the node reports its new role, so the sentinel can persist the promotion and the lease's epoch in one disk write.</summary>
+    /// <summary>
+    /// Treats a lease request from the replica being promoted as proof that it is now the master. The request arrives before the node reports its new role, so
+    /// the sentinel can persist the promotion and the lease's epoch in one disk write.
+    /// </summary>
     public void OnLeaseRequest(LeaseRequest request)
     {
         if (failover.Promoted is { } chosen && chosen.RunId == request.RunId && !monitor.InTilt)
@@ -64,15 +67,25 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverStateM
         }
     }
 
-    /// <summary>Whether a node belongs to the watched shard, as judged by a sentinel that has lost its state. That sentinel knows only the configured master, which may be gone, but the shard's nodes still list that master as a quorum member, whichever node they now replicate from.</summary>
+    /// <summary>
+    /// Whether a node belongs to the watched shard, as judged by a sentinel that has lost its state. That sentinel knows only the configured master, which may
+    /// be gone, but the shard's nodes still list that master as a quorum member, whichever node they now replicate from.
+    /// </summary>
     private bool IsOfForgottenShard(NodeStatus status) =>
         monitor is { ConfigEpoch: 0, MasterEpoch.Number: 0 } && status.Quorum is { Epoch: > 0 } && SharesQuorumWithMaster(status);
 
-    /// <summary>Whether the node is a replica of this shard that missed a failover because the sentinels did not know it then. Such a replica keeps trying to reach a former master until it is reconfigured. It counts as part of the shard if its quorum includes the current master, or if it replicates from a watched node.</summary>
+    /// <summary>
+    /// Whether the node is a replica of this shard that missed a failover because the sentinels did not know it then. Such a replica keeps trying to reach a
+    /// former master until it is reconfigured. It counts as part of the shard if its quorum includes the current master, or if it replicates from a watched
+    /// node.
+    /// </summary>
     private bool HasMissedFailover(NodeStatus status) => status is { Role: InstanceRole.Replica, MasterLinkUp: false, MasterAddress: { } followed }
         && (SharesQuorumWithMaster(status) || (!monitor.Master.IsDown && monitor.FindReplica(followed) is not null));
 
-    /// <summary>Whether the node is a quorum member that was the master when the sentinels lost their state. Such a node replicates from no other node, so it cannot be discovered through a master's list of replicas.</summary>
+    /// <summary>
+    /// Whether the node is a quorum member that was the master when the sentinels lost their state. Such a node replicates from no other node, so it cannot be
+    /// discovered through a master's list of replicas.
+    /// </summary>
     private bool IsFormerMaster(NodeStatus status) =>
         status is { Role: InstanceRole.Master, Quorum: { } report } && SharesQuorumWithMaster(status)
             && monitor.Master.Quorum?.Members.Contains(report.Name) == true;
@@ -80,7 +93,9 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverStateM
     private bool SharesQuorumWithMaster(NodeStatus status) =>
         status.Quorum is { } report && report.Members.Contains(report.Name) && report.Members.Contains(monitor.Master.Address.ToString());
 
-    /// <summary>Treats a data node's report that it is busy as proof that the node is alive, unless a single operation has run so long that the node must be stuck.</summary>
+    /// <summary>
+    /// Treats a data node's report that it is busy as proof that the node is alive, unless a single operation has run so long that the node must be stuck.
+    /// </summary>
     public void OnBusy(NodeBusyReported atWork)
     {
         foreach (var instance in monitor.Instances)
@@ -93,7 +108,10 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverStateM
         }
     }
 
-    /// <summary>Applies the <c>cluster-node-timeout</c> that the master reports as down-after-milliseconds, but only when the reported value changes, so that a SENTINEL SET stays in effect until then. The value is not persisted, because the master reports it every second.</summary>
+    /// <summary>
+    /// Applies the <c>cluster-node-timeout</c> that the master reports as down-after-milliseconds, but only when the reported value changes, so that a SENTINEL
+    /// SET stays in effect until then. The value is not persisted, because the master reports it every second.
+    /// </summary>
     private void TakeNodeTimeout(long timeoutMs)
     {
         if (timeoutMs <= 0 || timeoutMs == _nodeTimeoutMs)

@@ -69,7 +69,8 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverStateMachine 
             return;
         }
 
-        // This replica reports that it is a master. The configured master may have handed over to it, and the report of that handover may have been lost. Before demoting the replica, wait for a newer INFO that confirms the configured master's role.
+        // This replica reports that it is a master. The configured master may have handed over to it, and the report of that handover may have been lost.
+        // Before demoting the replica, wait for a newer INFO that confirms the configured master's role.
         if (isMaster && !isAtOnce && monitor.Master.RefreshedAt <= since)
         {
             monitor.Master.Link.RequestInfoSoon();
@@ -85,7 +86,10 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverStateMachine 
         monitor.Event(EventLevel.Notice, isMaster ? "+convert-to-slave" : "+fix-slave-config", replica.Details);
     }
 
-    /// <summary>Whether the sentinel that led the failover may still be reconfiguring this replica. When the voters are discovered rather than configured, the leader reports no progress while it reconfigures the replicas in batches (parallel-syncs), so it is given failover-timeout to finish, as in Redis.</summary>
+    /// <summary>
+    /// Whether the sentinel that led the failover may still be reconfiguring this replica. When the voters are discovered rather than configured, the leader
+    /// reports no progress while it reconfigures the replicas in batches (parallel-syncs), so it is given failover-timeout to finish, as in Redis.
+    /// </summary>
     private bool IsLeadersTurn(WatchedReplica replica) =>
         monitor.Voters.AreDiscovered && monitor.Now - replica.RoleReportedSince <= monitor.Settings.FailoverTimeoutMs;
 
@@ -96,7 +100,8 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverStateMachine 
     private void FollowDeclaredMaster()
     {
         var master = monitor.Master;
-        // If the configured master was ever seen in the master role, it has handed that role over since. Switching to its successor then needs an election, because sentinels that learn of the handover at different times would contradict each other.
+        // If the configured master was ever seen in the master role, it has handed that role over since. Switching to its successor then needs an election,
+        // because sentinels that learn of the handover at different times would contradict each other.
         if (monitor.ConfigEpoch != 0 || master.WasMaster || master.FollowedAddress is not { } truth || truth == master.Address)
         {
             return;
@@ -107,7 +112,8 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverStateMachine 
             return;
         }
 
-        // Do not switch to a node that is itself a replica, as when two nodes replicate from each other. That case needs a failover, whose result all sentinels adopt.
+        // Do not switch to a node that is itself a replica, as when two nodes replicate from each other. That case needs a failover, whose result all sentinels
+        // adopt.
         if (monitor.FindReplica(truth) is { ReportedRole: InstanceRole.Replica, RefreshedAt: not null })
         {
             return;

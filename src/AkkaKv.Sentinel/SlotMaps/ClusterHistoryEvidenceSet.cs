@@ -87,7 +87,10 @@ public sealed class ClusterHistoryEvidenceSet
         return missing.Count == 0 || hasWaited ? null : $"too few data nodes of {string.Join(", ", missing)} have reported whether the cluster is new";
     }
 
-    /// <summary>The reason why a slot map cannot yet be restored as the cluster's newest; null if it can. It is enough to hear from the shards that own slots in the map: slots leave a shard only with its cooperation, so one of them knows of any later move.</summary>
+    /// <summary>
+    /// The reason why a slot map cannot yet be restored as the cluster's newest; null if it can. It is enough to hear from the shards that own slots in the
+    /// map: slots leave a shard only with its cooperation, so one of them knows of any later move.
+    /// </summary>
     public string? ObstacleToRestoring(SlotMap map)
     {
         if (_nodes.Values.Any(node => node.Witness.MapVersion > map.Version))

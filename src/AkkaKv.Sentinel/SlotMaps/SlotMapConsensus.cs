@@ -45,7 +45,10 @@ public sealed class SlotMapConsensus
     private readonly HashSet<string> _accepted = new(StringComparer.Ordinal);
     private readonly HashSet<string> _promisedNext = new(StringComparer.Ordinal);
 
-    /// <summary>A Paxos ballot that a majority has already promised, so that the next proposal needs no prepare round, and the slot map version that this majority accepted last.</summary>
+    /// <summary>
+    /// A Paxos ballot that a majority has already promised, so that the next proposal needs no prepare round, and the slot map version that this majority
+    /// accepted last.
+    /// </summary>
     private (Ballot Ballot, long Version)? _ready;
     private SlotConsensusState _memory;
     private List<SlotConsensusEffect> _outbox = [];
@@ -89,7 +92,10 @@ public sealed class SlotMapConsensus
     /// </summary>
     public long AcceptedVersion => _memory.Accepted?.Version ?? 0;
 
-    /// <summary>Whether all voting sentinels have reported that there has never been a slot map, so that the cluster may be bootstrapped with automatically assigned shards.</summary>
+    /// <summary>
+    /// Whether all voting sentinels have reported that there has never been a slot map, so that the cluster may be bootstrapped with automatically assigned
+    /// shards.
+    /// </summary>
     public bool HasNone => _hasNone && Witnesses?.HasPast != true;
 
     /// <summary>
@@ -114,7 +120,9 @@ public sealed class SlotMapConsensus
     /// <summary>The latest time at which the caller must call <see cref="Step"/> again.</summary>
     public long NextDeadline => Math.Min(_tryAt, _repeatAt);
 
-    /// <summary>Proposes the next version of the slot map. Once <see cref="IsProposing"/> is false, <see cref="Chosen"/> shows whether the sentinels agreed on it.</summary>
+    /// <summary>
+    /// Proposes the next version of the slot map. Once <see cref="IsProposing"/> is false, <see cref="Chosen"/> shows whether the sentinels agreed on it.
+    /// </summary>
     public void Propose(SlotMap next)
     {
         if (!MayPropose)
@@ -126,7 +134,9 @@ public sealed class SlotMapConsensus
         _tryAt = _now;
     }
 
-    /// <summary>Called when the data nodes' reports about the slot map have changed. Schedules a Paxos ballot if the new reports let the consensus make progress.</summary>
+    /// <summary>
+    /// Called when the data nodes' reports about the slot map have changed. Schedules a Paxos ballot if the new reports let the consensus make progress.
+    /// </summary>
     public void WitnessesChanged(long now)
     {
         _now = Math.Max(now, _now);
@@ -232,7 +242,8 @@ public sealed class SlotMapConsensus
 
         Remember(new SlotConsensusState(proposed.Ballot.Following(), proposed.Ballot, proposed.Map));
 
-        // Schedule a Paxos ballot in case the proposer never completes its own. This sentinel must see the accepted slot map through, because it now grants write leases only to masters that have this version.
+        // Schedule a Paxos ballot in case the proposer never completes its own. This sentinel must see the accepted slot map through, because it now grants
+        // write leases only to masters that have this version.
         if (proposed.Map.Version > (Chosen?.Version ?? 0))
         {
             _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _pauses.DrawShort());
@@ -281,7 +292,9 @@ public sealed class SlotMapConsensus
         return true;
     }
 
-    /// <summary>Back off by lengthening only the pause between Paxos ballots. A ballot's timeout must not grow, because <see cref="ForgottenMs"/> is derived from it.</summary>
+    /// <summary>
+    /// Back off by lengthening only the pause between Paxos ballots. A ballot's timeout must not grow, because <see cref="ForgottenMs"/> is derived from it.
+    /// </summary>
     private void SetDeadlines()
     {
         _ballotEndsAt = _now + BallotMaxMs + _pauses.DrawShort();
@@ -326,7 +339,8 @@ public sealed class SlotMapConsensus
             return;
         }
 
-        // Propose the last accepted slot map again, because it may have reached only a minority. Propose this sentinel's own new map instead only if it has the very next version.
+        // Propose the last accepted slot map again, because it may have reached only a minority. Propose this sentinel's own new map instead only if it has the
+        // very next version.
         var next = _wanted ?? _first;
         _proposed = next?.Version == (newest?.Version ?? 0) + 1 ? next : newest;
         if (_proposed is null)
@@ -340,7 +354,10 @@ public sealed class SlotMapConsensus
         Propose(_ballot, _proposed);
     }
 
-    /// <summary>The newest known slot map: normally the last one that the sentinels accepted. It is a data node's newer map if the sentinels have lost state or were restored from a backup.</summary>
+    /// <summary>
+    /// The newest known slot map: normally the last one that the sentinels accepted. It is a data node's newer map if the sentinels have lost state or were
+    /// restored from a backup.
+    /// </summary>
     private SlotMap? NewestKnown() => RestoredOver(_latest.Map) ?? _latest.Map;
 
     private SlotMap? RestoredOver(SlotMap? accepted) =>
@@ -350,7 +367,8 @@ public sealed class SlotMapConsensus
     {
         Witnesses?.Expire(_now);
 
-        // Apply the bootstrap rules to slot map version 1 too if the data nodes show no earlier history: the cluster is still being created, and only some of the voting sentinels may have accepted that map.
+        // Apply the bootstrap rules to slot map version 1 too if the data nodes show no earlier history: the cluster is still being created, and only some of
+        // the voting sentinels may have accepted that map.
         return newest is null || (newest.Version == 1 && Witnesses?.HasPast == false)
             ? Witnesses?.ObstacleToBootstrap(_first?.Shards ?? [], _now)
             : Witnesses?.ObstacleToRestoring(newest);
@@ -410,7 +428,10 @@ public sealed class SlotMapConsensus
         }
     }
 
-    /// <summary>Whether the given sentinels are enough for a Paxos ballot: either all voters, or a majority counting only voters that have accepted a slot map before and so cannot have lost their disks.</summary>
+    /// <summary>
+    /// Whether the given sentinels are enough for a Paxos ballot: either all voters, or a majority counting only voters that have accepted a slot map before
+    /// and so cannot have lost their disks.
+    /// </summary>
     private bool IsEnough(HashSet<string> sentinels) =>
         sentinels.Count == _voters.Count || sentinels.Count(id => !_newcomers.Contains(id)) >= _voters.Majority;
 
@@ -431,7 +452,8 @@ public sealed class SlotMapConsensus
             _wanted = null;
         }
 
-        // Persist a chosen slot map as accepted even if it was announced before. A sentinel that has never accepted a map ignores announcements just after its start, so without the repeat it would never count as a full voter.
+        // Persist a chosen slot map as accepted even if it was announced before. A sentinel that has never accepted a map ignores announcements just after its
+        // start, so without the repeat it would never count as a full voter.
         if (!(ballot < _chosenIn) && (_memory.Accepted is not null || _now - _startedAt >= ForgottenMs) && ballot > _memory.AcceptedIn
             && _voters.Includes(_myId))
         {

@@ -34,7 +34,9 @@ public sealed record MasterState(
     /// </summary>
     public bool MayHaveForgotten { get; init; }
 
-    /// <summary>Whether the master's address is known not to be a configuration mistake, because another sentinel reported the same master or a failover chose it.</summary>
+    /// <summary>
+    /// Whether the master's address is known not to be a configuration mistake, because another sentinel reported the same master or a failover chose it.
+    /// </summary>
     public bool IsConfirmed { get; init; }
 
     /// <summary>The last master epoch granted in a shard with a quorum, and the master that got it; see <see cref="MasterEpoch"/>.</summary>

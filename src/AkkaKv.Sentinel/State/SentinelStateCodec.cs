@@ -240,7 +240,9 @@ public static class SentinelStateCodec
         json.WriteEndObject();
     }
 
-    /// <summary>Reads the sentinel's options from its state file. The file does not contain deny-scripts-reconfig, which is taken from the configuration later.</summary>
+    /// <summary>
+    /// Reads the sentinel's options from its state file. The file does not contain deny-scripts-reconfig, which is taken from the configuration later.
+    /// </summary>
     private static SentinelOptions ReadOptions(JsonElement options)
     {
         var read = new SentinelOptions();

@@ -17,7 +17,9 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How long an <c>akkakv cluster</c> command waits without seeing progress. This is longer than a master takes to give up a stalled slot move.</summary>
+    /// <summary>
+    /// How long an <c>akkakv cluster</c> command waits without seeing progress. This is longer than a master takes to give up a stalled slot move.
+    /// </summary>
     private static readonly TimeSpan StallMax = TimeSpan.FromSeconds(45);
 
     private readonly Dictionary<HostPort, RespClient> _clients = [];

@@ -64,7 +64,10 @@ internal sealed class SlotBalanceControl(AdminSession session, HostPort sentinel
 
     private async Task<string[]> ShardsAsync() => [.. (await session.CallAsync(sentinel, "ROLE").ConfigureAwait(false))[1].Items.Select(name => name.Text)];
 
-    /// <summary>Sets a balancing option on every reachable sentinel. An unreachable sentinel does not prevent that, because an operator may need to pause balancing precisely when a sentinel is down.</summary>
+    /// <summary>
+    /// Sets a balancing option on every reachable sentinel. An unreachable sentinel does not prevent that, because an operator may need to pause balancing
+    /// precisely when a sentinel is down.
+    /// </summary>
     private async Task SetAsync(string option, string value)
     {
         if (await ShardsAsync().ConfigureAwait(false) is not [var any, ..])

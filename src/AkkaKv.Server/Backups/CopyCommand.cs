@@ -80,7 +80,8 @@ internal sealed class CopyCommand
 
         var report = await job.RunAsync(run.Stop);
 
-        // Do not exit with code 0 if the cutover (the final switch to the copy's target) was requested but did not happen: a calling script would assume that it did.
+        // Do not exit with code 0 if the cutover (the final switch to the copy's target) was requested but did not happen: a calling script would assume that
+        // it did.
         if (!report.IsCutOver && (parsed.GetValue(_cutover) || triggers.HasFired))
         {
             throw new OperationCanceledException();

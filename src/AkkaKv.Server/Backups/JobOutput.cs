@@ -5,7 +5,10 @@ using AkkaKv.Node;
 
 namespace AkkaKv.Server.Backups;
 
-/// <summary>Prints the output of a backup, restore or copy job: the result to standard output, and the log and progress to standard error. With <c>--json</c>, progress and result go to standard output as one JSON object per line.</summary>
+/// <summary>
+/// Prints the output of a backup, restore or copy job: the result to standard output, and the log and progress to standard error. With <c>--json</c>, progress
+/// and result go to standard output as one JSON object per line.
+/// </summary>
 internal sealed class JobOutput(bool isJson) : ILog
 {
     private const string EraseLine = "\r\e[K";

@@ -55,7 +55,8 @@ internal sealed class MetricsOption
     {
         var (metrics, untilMs) = (new PrometheusText(), run.Progress.CompleteUntilMs);
 
-        // Until the backup or copy job has its first restore point, measure the lag from the job's start, so that a job that never gets one raises the same alert as a job that falls behind.
+        // Until the backup or copy job has its first restore point, measure the lag from the job's start, so that a job that never gets one raises the same
+        // alert as a job that falls behind.
         var lagMs = Math.Max(0, run.Loop.Machine.Clock.UnixMs() - (untilMs ?? startedAtMs));
         metrics.Gauge($"{_prefix}_lag_seconds", "Age of the newest complete point, or of this process before the first one.", lagMs / 1000.0);
         metrics.Gauge($"{_prefix}_last_point_timestamp_seconds", "Unix time of the newest complete point; 0 before the first one.", (untilMs ?? 0) / 1000.0);

@@ -64,7 +64,8 @@ internal static class RestoreCommand
 
         if (sources is [var directory] && Directory.Exists(directory))
         {
-            // A directory with subfolders is an archive. Any other directory must contain only RDB files, because an RDB file next to other files may be just the base snapshot of an append-only file.
+            // A directory with subfolders is an archive. Any other directory must contain only RDB files, because an RDB file next to other files may be just
+            // the base snapshot of an append-only file.
             var entries = new DirectoryInfo(directory).GetFileSystemInfos("*", new EnumerationOptions { IgnoreInaccessible = true });
             if (entries.Any(entry => entry is DirectoryInfo))
             {

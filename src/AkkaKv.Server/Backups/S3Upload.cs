@@ -99,7 +99,8 @@ internal sealed class S3Upload(S3RequestRunner calls, string key) : IUpload
         }
         catch (AmazonS3Exception e) when (e.ErrorCode == "NoSuchUpload")
         {
-            // S3 no longer knows the multipart upload. Check whether the object exists, because an earlier attempt may have completed the upload and only its reply was lost.
+            // S3 no longer knows the multipart upload. Check whether the object exists, because an earlier attempt may have completed the upload and only its
+            // reply was lost.
             IsLost = !await ExistsAsync(s3, limit);
             if (IsLost)
             {

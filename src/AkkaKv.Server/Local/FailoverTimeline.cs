@@ -1,6 +1,9 @@
 namespace AkkaKv.Server.Local;
 
-/// <summary>Builds a failover's timeline from sentinel events: when the failure was detected and agreed on, a leader elected, a replica promoted and the master switched. Several sentinels report each event; the first report counts. Times are monotonic milliseconds.</summary>
+/// <summary>
+/// Builds a failover's timeline from sentinel events: when the failure was detected and agreed on, a leader elected, a replica promoted and the master
+/// switched. Several sentinels report each event; the first report counts. Times are monotonic milliseconds.
+/// </summary>
 internal sealed class FailoverTimeline
 {
     private static readonly (string Event, string Step)[] Steps =

@@ -8,7 +8,9 @@ internal abstract class LocalConsole
     /// <summary>Creates the console for standard output: plain if output is redirected, otherwise for a terminal.</summary>
     public static LocalConsole ForOutput() => Console.IsOutputRedirected ? new PlainTextConsole() : new TerminalScreen();
 
-    /// <summary>Shows progress while the local topology starts. <paramref name="start"/> does the starting, and is given a callback that prints a progress line.</summary>
+    /// <summary>
+    /// Shows progress while the local topology starts. <paramref name="start"/> does the starting, and is given a callback that prints a progress line.
+    /// </summary>
     public abstract Task WhileStarting(Func<Action<string>, Task> start);
 
     /// <summary>Prints a line.</summary>

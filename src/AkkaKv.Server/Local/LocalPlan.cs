@@ -145,7 +145,10 @@ internal sealed class LocalPlan
         };
     }
 
-    /// <summary>The settings that slow heartbeats and timeouts by the factor <see cref="LocalOptions.Slowdown"/>. Sentinels still gossip often; the other nodes seldom start a gossip round.</summary>
+    /// <summary>
+    /// The settings that slow heartbeats and timeouts by the factor <see cref="LocalOptions.Slowdown"/>. Sentinels still gossip often; the other nodes seldom
+    /// start a gossip round.
+    /// </summary>
     private static string SlowPace(LocalRole role, int slowdown) => $$"""
         akkakv { cluster.pulse-interval = {{50 * slowdown}}ms, keyspace.hz = {{Math.Max(2, 10 / slowdown)}} }
         akka.remote.dot-netty.tcp.connection-timeout = {{5 * slowdown}}s

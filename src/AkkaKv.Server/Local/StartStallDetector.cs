@@ -7,7 +7,10 @@ namespace AkkaKv.Server.Local;
 /// <param name="stillMax">The longest time without progress.</param>
 internal sealed class StartStallDetector(TimeSpan stillMax)
 {
-    /// <summary>The most CPU time that a process needs to start. One that has used less may just be starved of CPU; beyond this limit, using CPU no longer counts as progress.</summary>
+    /// <summary>
+    /// The most CPU time that a process needs to start. One that has used less may just be starved of CPU; beyond this limit, using CPU no longer counts as
+    /// progress.
+    /// </summary>
     private static readonly TimeSpan ProcessorTimeNeeded = TimeSpan.FromSeconds(10);
 
     /// <summary>An idle process uses less than this share of a processor.</summary>

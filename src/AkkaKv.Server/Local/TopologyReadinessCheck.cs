@@ -15,7 +15,9 @@ internal static class TopologyReadinessCheck
     /// <summary>Extra timeout per master, because the work of sentinels and the router grows with their number.</summary>
     private static readonly TimeSpan TimeoutPerMaster = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Whether a process of the local cluster is ready to serve in its planned role. Returns false, rather than throwing, if the process does not answer yet.</summary>
+    /// <summary>
+    /// Whether a process of the local cluster is ready to serve in its planned role. Returns false, rather than throwing, if the process does not answer yet.
+    /// </summary>
     public static Task<bool> IsReadyAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel) =>
         AskAsync(process, plan, cancel, async (client, deadline) => process.Role switch
     {

@@ -46,7 +46,10 @@ internal static class NodeLogging
         }
     }
 
-    /// <summary>Builds the logger factory without <see cref="LoggerFactory.Create"/>, whose dependency injection container would take a tenth of a node's start time. The factory filters only the process's own log lines; actors filter theirs before logging, so that CONFIG SET loglevel can change the level.</summary>
+    /// <summary>
+    /// Builds the logger factory without <see cref="LoggerFactory.Create"/>, whose dependency injection container would take a tenth of a node's start time.
+    /// The factory filters only the process's own log lines; actors filter theirs before logging, so that CONFIG SET loglevel can change the level.
+    /// </summary>
     private static LoggerFactory Create(LogLevel level, ILoggerProvider provider)
     {
         var filter = new LoggerFilterOptions { MinLevel = LogLevel.Debug, Rules = { new LoggerFilterRule(null, ProcessCategory, level, null) } };

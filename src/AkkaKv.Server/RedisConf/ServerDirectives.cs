@@ -29,7 +29,9 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     private readonly HashSet<string> _users = new(StringComparer.Ordinal);
     private RedisDirective? _lastSave;
 
-    /// <summary>The last <c>bind</c> directive of the redis.conf if it names no address; otherwise null. Likewise, <c>_portless</c> holds a directive that sets port 0.</summary>
+    /// <summary>
+    /// The last <c>bind</c> directive of the redis.conf if it names no address; otherwise null. Likewise, <c>_portless</c> holds a directive that sets port 0.
+    /// </summary>
     private RedisDirective? _emptyBind;
     private RedisDirective? _portless;
 
@@ -43,7 +45,9 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         }
     }
 
-    /// <summary>Finishes translating a redis.conf: applies the rules that involve several directives, and adds Redis's defaults where they differ from ours.</summary>
+    /// <summary>
+    /// Finishes translating a redis.conf: applies the rules that involve several directives, and adds Redis's defaults where they differ from ours.
+    /// </summary>
     public void End()
     {
         // Combine the repeatable directives (save, rename-command) only once, at the end, because a generated redis.conf may have many of them.
@@ -125,7 +129,10 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         }
     }
 
-    /// <summary>Turns off the TCP ports if the redis.conf has an empty <c>bind</c>, and refuses the configuration if it leaves neither a port nor a Unix socket. The check is needed because in AkkaKv's own settings port 0 would mean any free port.</summary>
+    /// <summary>
+    /// Turns off the TCP ports if the redis.conf has an empty <c>bind</c>, and refuses the configuration if it leaves neither a port nor a Unix socket. The
+    /// check is needed because in AkkaKv's own settings port 0 would mean any free port.
+    /// </summary>
     private void CheckListens()
     {
         if (_emptyBind is not null)

@@ -7,5 +7,8 @@ public sealed record RedisConfParameter(string Name, IReadOnlyList<RedisConfLine
 
 /// <summary>One line of a parameter.</summary>
 /// <param name="Arguments">The text after the name, quoted where needed; each character is one byte.</param>
-/// <param name="IsDefault">Whether the parameter has its default value. A line with a default value replaces the parameter's existing line in redis.conf, but is not added if the file has no such line.</param>
+/// <param name="IsDefault">
+/// Whether the parameter has its default value. A line with a default value replaces the parameter's existing line in redis.conf, but is not added if the file
+/// has no such line.
+/// </param>
 public readonly record struct RedisConfLine(string Arguments, bool IsDefault = false);

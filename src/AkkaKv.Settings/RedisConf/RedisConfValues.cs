@@ -6,7 +6,10 @@ namespace AkkaKv.Settings.RedisConf;
 /// <summary>Formats the current settings as lines of a redis.conf, as Redis 7.0 writes them.</summary>
 public static class RedisConfValues
 {
-    /// <summary>Lists a server's parameters for <see cref="RedisConfRewriter.Rewrite"/> to write to redis.conf. Immutable parameters that have their default value are left out, so that their existing lines in the file stay unchanged.</summary>
+    /// <summary>
+    /// Lists a server's parameters for <see cref="RedisConfRewriter.Rewrite"/> to write to redis.conf. Immutable parameters that have their default value are
+    /// left out, so that their existing lines in the file stay unchanged.
+    /// </summary>
     /// <param name="present">The current settings.</param>
     /// <param name="userLines">
     /// The users, lines of "user NAME rules" with a character for each byte (<see cref="Commands.Host.NonKeyStateTransfer.GetUserLines"/>). With an

@@ -14,13 +14,19 @@ internal sealed record AnnouncedNode(string ShardName, long Since, long HeardAt)
     /// <summary>When the node began to announce a different shard.</summary>
     public long ShardChangedAt { get; init; } = long.MinValue / 2;
 
-    /// <summary>The quorum members that the node's configuration lists, which may be stale. Recorded only for a node that has lost its data and has not reached a master since.</summary>
+    /// <summary>
+    /// The quorum members that the node's configuration lists, which may be stale. Recorded only for a node that has lost its data and has not reached a master
+    /// since.
+    /// </summary>
     public IReadOnlyList<string> ConfiguredMembers { get; init; } = [];
 
     /// <summary>Whether the node is still sending announcements.</summary>
     public bool IsAlive(long now) => now - HeardAt < ShardAssignmentTimeouts.SilenceMaxMs;
 
-    /// <summary>Whether the data node's latest periodic announcement is so recent that none can have been missed, so the stored information about the node is up to date.</summary>
+    /// <summary>
+    /// Whether the data node's latest periodic announcement is so recent that none can have been missed, so the stored information about the node is up to
+    /// date.
+    /// </summary>
     public bool IsFresh(long now) => now - HeardAt <= FreshMs;
 
     /// <summary>Whether the node was recently assigned a shard, and may be restarting for it.</summary>

@@ -55,7 +55,8 @@ public static class NodePlacement
     /// <param name="nodesPerShard">The number of nodes per shard.</param>
     public static IReadOnlyList<string>? NextMembers(IReadOnlyList<string> counting, IReadOnlyList<string> alive, IReadOnlySet<string> gone, int nodesPerShard)
     {
-        // During a replacement the master adds the new quorum member before it drops the lost one. If there are too many members, only drop the lost one: adding another node now would leave the quorum permanently too large.
+        // During a replacement the master adds the new quorum member before it drops the lost one. If there are too many members, only drop the lost one:
+        // adding another node now would leave the quorum permanently too large.
         if (counting.Count > nodesPerShard && counting.FirstOrDefault(gone.Contains) is { } replaced)
         {
             return [.. counting.Where(node => node != replaced)];

@@ -4,7 +4,9 @@ namespace AkkaKv.Slots;
 /// <param name="nodesPerShard">The number of nodes per shard.</param>
 internal sealed class NodeRoster(int nodesPerShard)
 {
-    /// <summary>The time after a data node's first announcement by which it has also reported its quorum's members to the sentinel, if it has a quorum.</summary>
+    /// <summary>
+    /// The time after a data node's first announcement by which it has also reported its quorum's members to the sentinel, if it has a quorum.
+    /// </summary>
     private const long IntroducedMs = 2_000;
 
     private readonly Dictionary<ShardNode, AnnouncedNode> _nodes = [];
@@ -154,7 +156,10 @@ internal sealed class NodeRoster(int nodesPerShard)
         _mayLackWrites.Contains(node)
             || (_nodes.TryGetValue(node, out var heard) && (heard.ShardName != shard.Name || now - heard.ShardChangedAt < IntroducedMs));
 
-    /// <summary>Whether the sentinel has heard a quorum member announce itself recently, and no earlier than <paramref name="since"/>. Being reachable is not enough: a restarted node answers for seconds before it can report that it lost data.</summary>
+    /// <summary>
+    /// Whether the sentinel has heard a quorum member announce itself recently, and no earlier than <paramref name="since"/>. Being reachable is not enough: a
+    /// restarted node answers for seconds before it can report that it lost data.
+    /// </summary>
     public bool IsUpToDate(ShardNode node, Shard shard, long since, long now) =>
         !_counting.ContainsKey(shard.Name) || (_nodes.TryGetValue(node, out var heard) && heard.HeardAt >= since && heard.IsFresh(now));
 
@@ -170,7 +175,10 @@ internal sealed class NodeRoster(int nodesPerShard)
             && !counting.Contains(node.ToString())
         && Staying(shard, now).Count(other => counting.Contains(other.ToString())) == counting.Count;
 
-    /// <summary>Finds the shard whose quorum lists this spare node as a member, which happens when a member has lost its disk. Only monitored shards that own or are about to get slots count; null if there is none.</summary>
+    /// <summary>
+    /// Finds the shard whose quorum lists this spare node as a member, which happens when a member has lost its disk. Only monitored shards that own or are
+    /// about to get slots count; null if there is none.
+    /// </summary>
     public Shard? FindShardOfMember(ShardNode spare, ClusterView view, IShardAssignerHost effects) =>
         view.Shards.FirstOrDefault(shard => _counting.GetValueOrDefault(shard.Name, []).Contains(spare.ToString()) && view.HasOrAwaitsSlots(shard.Name)
             && effects.IsWatched(shard.Name));

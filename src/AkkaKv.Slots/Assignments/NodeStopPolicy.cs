@@ -43,7 +43,8 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepair repair, Shard
             return NodeStopDecision.GoAndRelease;
         }
 
-        // Wait to see whether the shard's other nodes also ask to stop: if so, the shard needs every node until its slots have moved. The delay must have passed both by the node's own count and since this sentinel first heard the request, which may be much later.
+        // Wait to see whether the shard's other nodes also ask to stop: if so, the shard needs every node until its slots have moved. The delay must have
+        // passed both by the node's own count and since this sentinel first heard the request, which may be much later.
         if (waitedMs < times.StaggerMs + ShardAssignmentTimeouts.GatherMs || now - since < ShardAssignmentTimeouts.GatherMs)
         {
             return NodeStopDecision.Stay;
@@ -86,7 +87,10 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepair repair, Shard
         return NodeStopDecision.Stay;
     }
 
-    /// <summary>Whether a shard should give its slots to another shard because nodes are leaving: no shard keeps a majority, but the staying nodes of all shards are enough for one. The first shard by name then takes the slots, and its leaving nodes wait until the other shards' nodes have replaced them.</summary>
+    /// <summary>
+    /// Whether a shard should give its slots to another shard because nodes are leaving: no shard keeps a majority, but the staying nodes of all shards are
+    /// enough for one. The first shard by name then takes the slots, and its leaving nodes wait until the other shards' nodes have replaced them.
+    /// </summary>
     private bool MergesIntoAnother(Shard shard, ClusterView view, long now)
     {
         var working = view.Shards.Where(one => roster.Staying(one, now).Any() && roster.IsMajority(one, one.Nodes.Where(node => !node.IsDown))).ToList();
@@ -105,7 +109,10 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepair repair, Shard
         return NodeStopDecision.Go;
     }
 
-    /// <summary>Whether another shard may still take over the given shard's slots. It may if a node of another shard or a spare keeps running, or if a majority of another shard's nodes was never told to stop, even if they are down. False if no data node keeps running, because then the whole cluster is stopping.</summary>
+    /// <summary>
+    /// Whether another shard may still take over the given shard's slots. It may if a node of another shard or a spare keeps running, or if a majority of
+    /// another shard's nodes was never told to stop, even if they are down. False if no data node keeps running, because then the whole cluster is stopping.
+    /// </summary>
     private bool MayTakeOverLater(Shard shard, ClusterView view, long now)
     {
         var running = roster.Nodes.Where(node => node.Value.IsAlive(now) && !roster.WasToldToStop(node.Key)).Select(node => node.Value.ShardName).ToList();

@@ -47,7 +47,10 @@ public sealed class ShardAssigner
         set => _repair.IsOn = value;
     }
 
-    /// <summary>Whether a shard no longer exists: the slot map lists it, but it has no slots left and the sentinels no longer watch its master. If one of its nodes comes back, that node's shard assignment is removed.</summary>
+    /// <summary>
+    /// Whether a shard no longer exists: the slot map lists it, but it has no slots left and the sentinels no longer watch its master. If one of its nodes
+    /// comes back, that node's shard assignment is removed.
+    /// </summary>
     public static bool IsOver(string shardName, ClusterView view) =>
         view.Map is { } map && map.Shards.Contains(shardName) && view.Find(shardName) is null && !view.HasOrAwaitsSlots(shardName);
 
@@ -78,7 +81,10 @@ public sealed class ShardAssigner
     /// </param>
     public void HearMemberState(ShardNode node, bool isWhole, IReadOnlyList<string> members) => _roster.HearMemberState(node, isWhole, members);
 
-    /// <summary>Records the quorum members listed in the configuration of a node that has not reached a master since it lost its data. The list may be stale, so it is used only to keep the listed spare nodes from being assigned to other shards.</summary>
+    /// <summary>
+    /// Records the quorum members listed in the configuration of a node that has not reached a master since it lost its data. The list may be stale, so it is
+    /// used only to keep the listed spare nodes from being assigned to other shards.
+    /// </summary>
     public void HearConfiguredMembers(ShardNode node, IReadOnlyList<string> members) => _roster.HearConfiguredMembers(node, members);
 
     /// <summary>Records the zone and replication state that a data node reports.</summary>
@@ -99,7 +105,8 @@ public sealed class ShardAssigner
         var hasShrunk = members.Count < _roster.QuorumMembers.GetValueOrDefault(shard.Name, []).Count;
         _roster.HearMembers(shard.Name, members);
 
-        // Do not add a replica back to this shard's quorum if it was just removed in order to move it to another shard, for a better spread over availability zones.
+        // Do not add a replica back to this shard's quorum if it was just removed in order to move it to another shard, for a better spread over availability
+        // zones.
         if (hasShrunk)
         {
             _repair.Tick(view, now);
@@ -129,14 +136,18 @@ public sealed class ShardAssigner
             }
         }
 
-        // Choose new quorum members only among nodes that are not shutting down. Otherwise a stopping node that was just removed from the quorum could replace the next stopping node.
+        // Choose new quorum members only among nodes that are not shutting down. Otherwise a stopping node that was just removed from the quorum could replace
+        // the next stopping node.
         if (NodePlacement.NextMembers(members, [.. _roster.Staying(shard, now).Select(one => one.ToString())], gone, _roster.NodesPerShard) is { } next)
         {
             _effects.SetMembers(master, shard.Name, next);
         }
     }
 
-    /// <summary>Answers a data node's request for permission to shut down. Sentinels decide after staggered delays; until its own delay has passed, this sentinel answers "stay", which also shows the node that a sentinel is alive.</summary>
+    /// <summary>
+    /// Answers a data node's request for permission to shut down. Sentinels decide after staggered delays; until its own delay has passed, this sentinel
+    /// answers "stay", which also shows the node that a sentinel is alive.
+    /// </summary>
     /// <param name="node">The data node that asks to stop.</param>
     /// <param name="shardName">The node's shard.</param>
     /// <param name="waitedMs">How long the node has been asking to stop, in milliseconds.</param>

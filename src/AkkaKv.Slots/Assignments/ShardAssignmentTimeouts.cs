@@ -22,7 +22,9 @@ internal sealed class ShardAssignmentTimeouts(long replaceAfterMs, int turn)
     /// <summary>How long a node must be down before it is replaced.</summary>
     public long ReplaceAfterMs => replaceAfterMs;
 
-    /// <summary>How much longer this sentinel waits than the first voting sentinel before it changes shard assignments, so that the sentinels do not all act at once.</summary>
+    /// <summary>
+    /// How much longer this sentinel waits than the first voting sentinel before it changes shard assignments, so that the sentinels do not all act at once.
+    /// </summary>
     public long StaggerMs => TurnStepMs * turn;
 
     /// <summary>Records when the sentinel started working. Only the first call counts.</summary>

@@ -37,7 +37,11 @@ internal sealed class SpareNodeAssigner(
         }
     }
 
-    /// <summary>Finds a shard that has slots but whose members this sentinel does not know, as after a restart or a loss of state. While there is one, this sentinel gives no spare a new assignment: the spare might be a member, and a shard cannot recover if a majority of its members is assigned elsewhere. A better informed sentinel must assign the spares, or an operator must remove the shard.</summary>
+    /// <summary>
+    /// Finds a shard that has slots but whose members this sentinel does not know, as after a restart or a loss of state. While there is one, this sentinel
+    /// gives no spare a new assignment: the spare might be a member, and a shard cannot recover if a majority of its members is assigned elsewhere. A better
+    /// informed sentinel must assign the spares, or an operator must remove the shard.
+    /// </summary>
     public string? FindUnknown(ClusterView view, long now) => view.Map?.Shards.FirstOrDefault(name =>
         view.HasOrAwaitsSlots(name) && !effects.IsRemoved(name) && !(effects.IsWatched(name) && roster.KnowsMembers(name, now)));
 
@@ -66,7 +70,11 @@ internal sealed class SpareNodeAssigner(
         return incomplete;
     }
 
-    /// <summary>Plans to reassign a quorum member that has restarted with an empty disk to its former shard. There is no delay if the shard lacks a majority, because only a serving master can change the member list, so no other node could help. Nor is there one for the shard's master: it answers at its old address, so its shard never appears to lack a node.</summary>
+    /// <summary>
+    /// Plans to reassign a quorum member that has restarted with an empty disk to its former shard. There is no delay if the shard lacks a majority, because
+    /// only a serving master can change the member list, so no other node could help. Nor is there one for the shard's master: it answers at its old address,
+    /// so its shard never appears to lack a node.
+    /// </summary>
     private SpareNodePlacement? PlanReturn(List<Shard> incomplete, List<ShardNode> spares, ClusterView view, long now)
     {
         foreach (var spare in spares)
@@ -129,12 +137,18 @@ internal sealed class SpareNodeAssigner(
 
     private Shard? FindShardOfMember(ShardNode spare, ClusterView view) => roster.FindShardOfMember(spare, view, effects);
 
-    /// <summary>Whether a spare might belong to some shard's quorum: a node of that shard lists it as a member, and this sentinel has not learned the actual members since it started.</summary>
+    /// <summary>
+    /// Whether a spare might belong to some shard's quorum: a node of that shard lists it as a member, and this sentinel has not learned the actual members
+    /// since it started.
+    /// </summary>
     private bool MayBeMember(ShardNode spare, ClusterView view) => roster.Nodes.Values.Any(node =>
         node.ConfiguredMembers.Contains(spare.ToString()) && !roster.QuorumMembers.ContainsKey(node.ShardName) && view.HasOrAwaitsSlots(node.ShardName)
             && effects.IsWatched(node.ShardName));
 
-    /// <summary>Whether a spare is still listed as a shard's master, as happens when a master loses its disk. It must not join another shard until it is replaced, because the old shard's clients and replicas are still sent to its address.</summary>
+    /// <summary>
+    /// Whether a spare is still listed as a shard's master, as happens when a master loses its disk. It must not join another shard until it is replaced,
+    /// because the old shard's clients and replicas are still sent to its address.
+    /// </summary>
     private bool IsNamedAsMaster(ShardNode spare, ClusterView view) =>
         view.Shards.Any(shard => shard.Master.Id == spare.Id && view.HasOrAwaitsSlots(shard.Name) && effects.IsWatched(shard.Name));
 
@@ -147,7 +161,10 @@ internal sealed class SpareNodeAssigner(
         return [placement.Nodes[0], .. others, placement.Nodes[^1]];
     }
 
-    /// <summary>Finds a shard that an operator has removed but that still owns slots. Skips a shard that some node still reports as its own, because the sentinels will monitor that shard again.</summary>
+    /// <summary>
+    /// Finds a shard that an operator has removed but that still owns slots. Skips a shard that some node still reports as its own, because the sentinels will
+    /// monitor that shard again.
+    /// </summary>
     private string? FindGivenUp(ClusterView view) => view.Map?.Shards.FirstOrDefault(name =>
         effects.IsRemoved(name) && view.Map.RangesOf(name).Count > 0 && !roster.Nodes.Values.Any(node => node.ShardName == name));
 

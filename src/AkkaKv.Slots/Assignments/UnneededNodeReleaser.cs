@@ -39,7 +39,8 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepair repair,
         _emptySince.TryAdd(shard.Name, now);
         var isLate = now - _emptySince[shard.Name] >= EmptyMaxMs + times.StaggerMs;
 
-        // Forget a shard without slots once it has no nodes left, or at once if its master has moved to another shard, where this shard's monitor would interfere.
+        // Forget a shard without slots once it has no nodes left, or at once if its master has moved to another shard, where this shard's monitor would
+        // interfere.
         if ((left.Count == 0 && (isLate || (!isNew && times.IsWarm(now)))) || roster.IsMasterElsewhere(shard, now))
         {
             effects.Log($"{shard.Name} has no slots and no nodes any more, and is forgotten");
@@ -56,7 +57,10 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepair repair,
         }
     }
 
-    /// <summary>Whether a new shard without slots may still start working. Before the first slot map, shards get time to load their files. A shard added later has no data to load, so it must be able to serve, or its nodes are released.</summary>
+    /// <summary>
+    /// Whether a new shard without slots may still start working. Before the first slot map, shards get time to load their files. A shard added later has no
+    /// data to load, so it must be able to serve, or its nodes are released.
+    /// </summary>
     private bool MayBegin(Shard shard, ClusterView view, long now) =>
         view.Map is null ? roster.KeepsWorking(shard, now) && !roster.IsMasterElsewhere(shard, now) : roster.CanServe(shard, now);
 
@@ -72,7 +76,8 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepair repair,
 
             var isLate = isSurplus && !_surplusSince.TryAdd(node, now) && now - _surplusSince[node] >= times.ReplaceAfterMs + times.StaggerMs;
 
-            // Release a node only if it has reported recently. A silent node may have been assigned to another shard meanwhile, and must not lose that assignment.
+            // Release a node only if it has reported recently. A silent node may have been assigned to another shard meanwhile, and must not lose that
+            // assignment.
             if (heard.IsFresh(now) && (isLate || ShardAssigner.IsOver(heard.ShardName, view) || IsStranded(heard, view, now)))
             {
                 effects.Assign(node, "", []);

@@ -1,6 +1,9 @@
 namespace AkkaKv.Slots;
 
-/// <summary>Builds a <see cref="ZoneLayout"/> from the nodes' reports, and decides whether the nodes are healthy enough to be reassigned to repair the shards' spread over zones.</summary>
+/// <summary>
+/// Builds a <see cref="ZoneLayout"/> from the nodes' reports, and decides whether the nodes are healthy enough to be reassigned to repair the shards' spread
+/// over zones.
+/// </summary>
 internal sealed class ZoneLayoutReader(NodeRoster roster, ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {
     private Dictionary<ShardNode, long> _downSince = [];
@@ -55,7 +58,8 @@ internal sealed class ZoneLayoutReader(NodeRoster roster, ShardAssignmentTimeout
             ? shard.Replicas.Any(node => node.IsDown ? now - _downSince[node] < times.ReplaceAfterMs : !roster.Nodes.ContainsKey(node))
             : counting.Except(shard.Nodes.Intersect(members).Select(node => node.ToString())).Any();
 
-        // Tolerate one stopping member while a repair of the shard's zone placement has left it a replica short, because that member waits for the repair to finish.
+        // Tolerate one stopping member while a repair of the shard's zone placement has left it a replica short, because that member waits for the repair to
+        // finish.
         var leavingMax = members.Count < roster.NodesPerShard ? 1 : 0;
         return isAnyAway || members.Count(node => roster.IsLeaving(node, now)) > leavingMax || !members.TrueForAll(CanTakePart) ? null : members;
     }

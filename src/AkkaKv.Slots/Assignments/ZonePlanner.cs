@@ -1,7 +1,11 @@
 namespace AkkaKv.Slots;
 
 /// <summary>Plans the next change of shard members (zone repair), with the goal that every shard survives the loss of any one zone.</summary>
-/// <remarks>A shard's excess is the number of members that it has in a zone beyond what it can afford to lose. The planner finds a shortest sequence of membership changes (at most three, in two shards) that lowers the cluster's total excess without ever raising it, and returns the first change. The repair therefore terminates and needs no state: replanning after each change finds the rest of the sequence.</remarks>
+/// <remarks>
+/// A shard's excess is the number of members that it has in a zone beyond what it can afford to lose. The planner finds a shortest sequence of membership
+/// changes (at most three, in two shards) that lowers the cluster's total excess without ever raising it, and returns the first change. The repair therefore
+/// terminates and needs no state: replanning after each change finds the rest of the sequence.
+/// </remarks>
 /// <param name="nodesPerShard">The number of nodes per shard.</param>
 public sealed class ZonePlanner(int nodesPerShard)
 {
@@ -71,7 +75,10 @@ public sealed class ZonePlanner(int nodesPerShard)
         return null;
     }
 
-    /// <summary>Plans a zone repair when no node is free: a shard that would not survive the loss of a zone gives up a replica. That replica later replaces a member of another shard, and the replaced member joins the first shard.</summary>
+    /// <summary>
+    /// Plans a zone repair when no node is free: a shard that would not survive the loss of a zone gives up a replica. That replica later replaces a member of
+    /// another shard, and the replaced member joins the first shard.
+    /// </summary>
     private ZoneRepairStep? Lend(ZoneLayout layout) => nodesPerShard <= LenderMembersMin ? null : Complete(layout)
         .SelectMany(shard => shard.Replicas.Where(replica => Exchange(shard.With(null, replica), replica, layout) is not null)
         .Select(replica => new ZoneRepairStep(shard.Name, null, replica)))
@@ -87,7 +94,10 @@ public sealed class ZonePlanner(int nodesPerShard)
         return (layout.Free.Count == 1 ? Exchange(lacking, incoming, layout) : null) ?? new ZoneRepairStep(lacking.Name, incoming, null);
     }
 
-    /// <summary>If a free node's zone does not suit the shard that lacks a member, plans to swap that node into another shard, which frees a member of that shard instead. Null if no swap is needed or helps.</summary>
+    /// <summary>
+    /// If a free node's zone does not suit the shard that lacks a member, plans to swap that node into another shard, which frees a member of that shard
+    /// instead. Null if no swap is needed or helps.
+    /// </summary>
     private ZoneRepairStep? Exchange(ShardWithZones lacking, NodeWithZone node, ZoneLayout layout) => Cost(lacking, node) == 0 ? null
         : Openings(Complete(layout).Where(other => other.Name != lacking.Name), node)
             .Select(opening => (Step: new ZoneRepairStep(opening.Shard.Name, node, opening.Outgoing),
@@ -96,7 +106,10 @@ public sealed class ZonePlanner(int nodesPerShard)
             .OrderByDescending(choice => choice.Gain)
             .FirstOrDefault().Step;
 
-    /// <summary>Plans the removal of a shard's surplus member. A member replacement leaves one behind if the shard has no quorum or its master changed halfway. A surplus member that is not in the way of a zone repair stays, because an operator may have added it.</summary>
+    /// <summary>
+    /// Plans the removal of a shard's surplus member. A member replacement leaves one behind if the shard has no quorum or its master changed halfway. A
+    /// surplus member that is not in the way of a zone repair stays, because an operator may have added it.
+    /// </summary>
     private ZoneRepairStep? Trim(ZoneLayout layout)
     {
         var lacking = FindShort(layout);
@@ -126,7 +139,9 @@ public sealed class ZonePlanner(int nodesPerShard)
 
     private bool Improves(ShardWithZones shard, NodeWithZone incoming) => shard.Replicas.Any(replica => Gain(shard, incoming, replica) > 0);
 
-    /// <summary>The benefit of replacing one member of a shard with another node: the drop (1, 0 or -1) in the number of members that exceed the shard's limit per zone.</summary>
+    /// <summary>
+    /// The benefit of replacing one member of a shard with another node: the drop (1, 0 or -1) in the number of members that exceed the shard's limit per zone.
+    /// </summary>
     private int Gain(ShardWithZones shard, NodeWithZone incoming, NodeWithZone outgoing) =>
         (CountIn(shard, outgoing.Zone) > PerZoneMax(shard) ? 1 : 0) - Cost(shard, incoming);
 
@@ -135,7 +150,10 @@ public sealed class ZonePlanner(int nodesPerShard)
 
     private int Excess(ShardWithZones shard) => shard.Members.CountBy(member => member.Zone).Sum(zone => Math.Max(0, zone.Value - PerZoneMax(shard)));
 
-    /// <summary>The maximum number of a shard's members in one zone. It is at least 1: a two-node quorum cannot serve after losing a member, but its data still survive in the second zone.</summary>
+    /// <summary>
+    /// The maximum number of a shard's members in one zone. It is at least 1: a two-node quorum cannot serve after losing a member, but its data still survive
+    /// in the second zone.
+    /// </summary>
     private int PerZoneMax(ShardWithZones shard) => Math.Max(1, Zones.LossMax(nodesPerShard, shard.HasQuorum));
 
     private static int CountIn(ShardWithZones shard, string zone) => shard.Members.Count(member => member.Zone == zone);

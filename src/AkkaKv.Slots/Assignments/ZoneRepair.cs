@@ -11,13 +11,22 @@ internal sealed class ZoneRepair(NodeRoster roster, ShardAssignmentTimeouts time
     /// <summary>How long all shards must have been healthy before a zone repair step begins.</summary>
     private const long CalmMs = 5_000;
 
-    /// <summary>How long the cluster must have been stable before zone repair takes a replica from one shard for another. It is longer than the usual wait, because more nodes may be about to start or restart.</summary>
+    /// <summary>
+    /// How long the cluster must have been stable before zone repair takes a replica from one shard for another. It is longer than the usual wait, because more
+    /// nodes may be about to start or restart.
+    /// </summary>
     private const long CalmBeforeLendingMs = 30_000;
 
-    /// <summary>The time limit for one step of spreading replicas over zones. A step that exceeds it is suspended for equally long, so that the node it had reserved can be assigned elsewhere.</summary>
+    /// <summary>
+    /// The time limit for one step of spreading replicas over zones. A step that exceeds it is suspended for equally long, so that the node it had reserved can
+    /// be assigned elsewhere.
+    /// </summary>
     private const long StepMaxMs = 30 * 60_000;
 
-    /// <summary>The maximum number of times that the delay before resending a zone repair instruction doubles. The delay grows because another sentinel, which sees the cluster differently, may keep undoing the instruction.</summary>
+    /// <summary>
+    /// The maximum number of times that the delay before resending a zone repair instruction doubles. The delay grows because another sentinel, which sees the
+    /// cluster differently, may keep undoing the instruction.
+    /// </summary>
     private const int DoublingsMax = 10;
 
     private readonly ZoneLayoutReader _survey = new(roster, times, effects);

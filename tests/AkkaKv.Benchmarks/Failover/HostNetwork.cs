@@ -38,7 +38,10 @@ internal sealed partial class HostNetwork : IDisposable
         : Programs.FirstOrDefault(program => !IsInstalled(program)) is { } missing ? $"needs the program {missing}"
         : null;
 
-    /// <summary>Creates the simulated network and runs <paramref name="work"/> on its central host. The processes, threads and sockets that it creates belong to that host's network namespace.</summary>
+    /// <summary>
+    /// Creates the simulated network and runs <paramref name="work"/> on its central host. The processes, threads and sockets that it creates belong to that
+    /// host's network namespace.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The system refuses to make the network.</exception>
     public static void Use(Action<HostNetwork> work)
     {

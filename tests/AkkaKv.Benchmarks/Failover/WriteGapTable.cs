@@ -13,7 +13,9 @@ internal static class WriteGapTable
 
     /// <param name="kind">How the masters failed.</param>
     /// <param name="system">The system that ran the failovers.</param>
-    /// <param name="trials">For each failover trial, the longest gap between acknowledged writes, and the failover phases that the leading sentinel logged.</param>
+    /// <param name="trials">
+    /// For each failover trial, the longest gap between acknowledged writes, and the failover phases that the leading sentinel logged.
+    /// </param>
     public static void WriteLine(FailoverKind kind, string system, List<(double GapMs, string Phases)> trials)
     {
         trials.Sort((one, other) => one.GapMs.CompareTo(other.GapMs));

@@ -2,7 +2,10 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Latency;
 
-/// <summary>Compares the GET latency of an AkkaKv node and of redis-server. The servers are measured one after the other at the same fixed request rate, with few keys and with many.</summary>
+/// <summary>
+/// Compares the GET latency of an AkkaKv node and of redis-server. The servers are measured one after the other at the same fixed request rate, with few keys
+/// and with many.
+/// </summary>
 internal static class LatencyComparison
 {
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(3);

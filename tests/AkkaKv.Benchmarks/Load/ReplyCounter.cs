@@ -32,7 +32,8 @@ internal sealed class ReplyCounter
                     throw Refusal(bytes[(at - 1)..]);
                 }
 
-                // Parse the number in the reply's header line; it is used only as a length. A minus sign needs no special case: its character code is below the digits', so the length of a nil reply comes out negative.
+                // Parse the number in the reply's header line; it is used only as a length. A minus sign needs no special case: its character code is below the
+                // digits', so the length of a nil reply comes out negative.
                 for (; at < bytes.Length && bytes[at] != '\n'; at++)
                 {
                     if (bytes[at] != '\r')

@@ -3,7 +3,10 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Persistence;
 
-/// <summary>Measures how long an AkkaKv node and redis-server each take to save many keys to an RDB file, and to start up from that file. The two servers are measured alternately.</summary>
+/// <summary>
+/// Measures how long an AkkaKv node and redis-server each take to save many keys to an RDB file, and to start up from that file. The two servers are measured
+/// alternately.
+/// </summary>
 internal static class RdbComparison
 {
     private static readonly TimeSpan SaveLimit = TimeSpan.FromMinutes(2);

@@ -127,7 +127,8 @@ internal sealed class ComparedServer : IDisposable
             LoadFor(_options.WarmUp * 5, [1]);
         }
 
-        // Warm up until two passes in a row show almost no JIT compilation. One such pass is not enough, because .NET's tiered compilation waits a while before it starts counting calls.
+        // Warm up until two passes in a row show almost no JIT compilation. One such pass is not enough, because .NET's tiered compilation waits a while before
+        // it starts counting calls.
         for (var (pass, quiet) = (0, 0); pass < WarmUpPassesMax && quiet < 2; pass++)
         {
             var before = _server.CompilerTime;
@@ -155,7 +156,8 @@ internal sealed class ComparedServer : IDisposable
         return Enumerable.Range(0, 5).All(_ => Run(generator, Batch(16), TimeSpan.Zero).ProcessorMicroseconds > TooSlowMicroseconds);
     }
 
-    // Builds the benchmark's batch of requests. For the no-op baseline server, XADD's <c>*</c> argument is replaced, because that server would count it as the start of another request.
+    // Builds the benchmark's batch of requests. For the no-op baseline server, XADD's <c>*</c> argument is replaced, because that server would count it as the
+    // start of another request.
     private RequestBatch Batch(int pipeline) => new(Side == ComparedServerKind.Floor ? Test.Request.Replace('*', '0') : Test.Request, pipeline, Keys);
 
     private void RestoreData()

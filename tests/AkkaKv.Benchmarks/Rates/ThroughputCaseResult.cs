@@ -32,7 +32,10 @@ internal sealed record ThroughputCaseResult(RateTest Test, int Pipeline, ServerM
     /// <summary>AkkaKv's processor time divided by that of the cheapest server in the given role.</summary>
     public Estimate? ProcessorOver(ComparedServerKind side) => CostOver(side, sample => sample.ProcessorMicroseconds);
 
-    /// <summary>The ratio of AkkaKv's cost to the cost of the cheapest compared server of the given kind. That server is chosen once, by median cost, because picking the cheapest in each round would turn noise into an advantage for the other servers.</summary>
+    /// <summary>
+    /// The ratio of AkkaKv's cost to the cost of the cheapest compared server of the given kind. That server is chosen once, by median cost, because picking
+    /// the cheapest in each round would turn noise into an advantage for the other servers.
+    /// </summary>
     public Estimate? CostOver(ComparedServerKind side, Func<RoundMeasurement, double> cost) => Over(On(side).MinBy(series => series.Median(cost)), cost);
 
     public IEnumerable<ServerMeasurements> On(ComparedServerKind side) => Series.Where(series => series.Server.Side == side);

@@ -1,6 +1,9 @@
 namespace AkkaKv.Benchmarks.Report;
 
-/// <summary>A performance goal, shown as a row of the benchmark report's first table. The benchmark that measures it appends its result to a file chosen by the report generator.</summary>
+/// <summary>
+/// A performance goal, shown as a row of the benchmark report's first table. The benchmark that measures it appends its result to a file chosen by the report
+/// generator.
+/// </summary>
 /// <param name="What">The name of the measured figure.</param>
 /// <param name="Limit">The value that still meets the goal.</param>
 /// <param name="IsMinimum">Whether the goal's limit is a minimum, so that higher values are better.</param>

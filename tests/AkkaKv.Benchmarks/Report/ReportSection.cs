@@ -11,7 +11,10 @@ internal sealed record ReportSection(string Name, string Mode, string Full, stri
     /// <summary>Placeholder for the akkakv program in a section's command line.</summary>
     public const string Program = "PATH";
 
-    /// <summary>All sections of the benchmark report, in the order in which they run. Sections that measure a performance goal come first, so that an interrupted run still reports them.</summary>
+    /// <summary>
+    /// All sections of the benchmark report, in the order in which they run. Sections that measure a performance goal come first, so that an interrupted run
+    /// still reports them.
+    /// </summary>
     public static readonly ReportSection[] All =
     [
         new("requests", "redis --akkakv PATH --peers redis,valkey,floor", "--rounds 21 --round-ms 20", MinutesMax: 12),

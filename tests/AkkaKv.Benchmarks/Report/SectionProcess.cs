@@ -3,7 +3,10 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Report;
 
-/// <summary>The output of one section of the benchmark report, and its results for the performance goals. An incomplete section is still shown, and is measured again by the next report.</summary>
+/// <summary>
+/// The output of one section of the benchmark report, and its results for the performance goals. An incomplete section is still shown, and is measured again by
+/// the next report.
+/// </summary>
 internal sealed record SectionResult(string Command, string Output, string[] Goals, bool IsComplete);
 
 /// <summary>

@@ -3,7 +3,10 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Router;
 
-/// <summary>Measures the router's overhead by running redis-benchmark against one master, alternately directly and through the router. The router's CPU time is compared with the master's CPU time for direct requests, because behind the router the master receives larger batches and needs less CPU.</summary>
+/// <summary>
+/// Measures the router's overhead by running redis-benchmark against one master, alternately directly and through the router. The router's CPU time is compared
+/// with the master's CPU time for direct requests, because behind the router the master receives larger batches and needs less CPU.
+/// </summary>
 internal static class RouterComparison
 {
     /// <summary>The request count of the first run, which only estimates the rate. It is multiplied by the pipeline depth.</summary>

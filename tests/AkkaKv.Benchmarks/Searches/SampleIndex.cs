@@ -36,7 +36,10 @@ internal sealed class SampleIndex : IDisposable
 
     public void Call(string request) => _connection.Call(request);
 
-    /// <summary>Measures the server's CPU time per search query, in microseconds. The callback builds a query that matches ten consecutive documents, given the number of the first.</summary>
+    /// <summary>
+    /// Measures the server's CPU time per search query, in microseconds. The callback builds a query that matches ten consecutive documents, given the number
+    /// of the first.
+    /// </summary>
     public double MeasureQuery(Func<int, string> query) => Measure(
         request => request.Add("FT.SEARCH"u8).Add("docs"u8).Add(query(Matches * _random.Next(Count / Matches))),
         (_, reply) =>

@@ -8,7 +8,9 @@ internal sealed record Estimate(double Median, double Low, double High)
     /// </summary>
     private const int ConfidentRoundsMin = 6;
 
-    /// <summary>Returns the name of the interval printed with a benchmark result: a 95 % confidence interval if there are enough rounds, otherwise the range.</summary>
+    /// <summary>
+    /// Returns the name of the interval printed with a benchmark result: a 95 % confidence interval if there are enough rounds, otherwise the range.
+    /// </summary>
     public static string Bounds(int rounds) => rounds >= ConfidentRoundsMin ? "the median's 95 % confidence interval" : "the range";
 
     public static Estimate Of(IEnumerable<double> rounds)
@@ -20,7 +22,10 @@ internal sealed record Estimate(double Median, double Low, double High)
 
     public override string ToString() => Low == High ? $"{Median:F2}" : $"{Median:F2} ({Low:F2} to {High:F2})";
 
-    /// <summary>How many of the lowest benchmark results, and as many of the highest, lie outside the median's 95 % confidence interval. It uses the sign test: each result is below the median with probability 1/2.</summary>
+    /// <summary>
+    /// How many of the lowest benchmark results, and as many of the highest, lie outside the median's 95 % confidence interval. It uses the sign test: each
+    /// result is below the median with probability 1/2.
+    /// </summary>
     private static int Outside(int rounds)
     {
         var exactly = Math.Pow(0.5, rounds);

@@ -6,7 +6,8 @@ namespace AkkaKv.Benchmarks.SideBySide;
 /// <summary>Measures the memory of connections that were used once and are now idle.</summary>
 internal static class IdleConnections
 {
-    // How long to wait before measuring memory. Redis frees the buffers of clients that have been idle for two seconds, but only for some of the clients at a time.
+    // How long to wait before measuring memory. Redis frees the buffers of clients that have been idle for two seconds, but only for some of the clients at a
+    // time.
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(8);
 
     /// <summary>Opens connections, sends a PING on each, waits, and tells by how much the server has grown.</summary>

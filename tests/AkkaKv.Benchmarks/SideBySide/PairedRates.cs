@@ -1,6 +1,9 @@
 namespace AkkaKv.Benchmarks.SideBySide;
 
-/// <summary>Compares two throughput rates whose difference is smaller than the variation in the machine's speed over time. The two are measured alternately, and each round yields one ratio.</summary>
+/// <summary>
+/// Compares two throughput rates whose difference is smaller than the variation in the machine's speed over time. The two are measured alternately, and each
+/// round yields one ratio.
+/// </summary>
 /// <param name="First">The median of the first rate.</param>
 /// <param name="Second">The median of the second rate.</param>
 /// <param name="Ratio">The median ratio of the second rate to the first, with its <see cref="Estimate.Bounds"/>, formatted for a results table.</param>

@@ -6,7 +6,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Benchmarks.Slots;
 
-/// <summary>Benchmarks a cluster of many shards and three sentinels. It measures each process's idle CPU and memory use, and how killing one master affects the clients of that shard and of another shard.</summary>
+/// <summary>
+/// Benchmarks a cluster of many shards and three sentinels. It measures each process's idle CPU and memory use, and how killing one master affects the clients
+/// of that shard and of another shard.
+/// </summary>
 internal static class ManyShardsProbe
 {
     private const int Keys = 20_000;

@@ -18,7 +18,8 @@ internal static class ShardsComparison
         ("SET", 16, 400_000, ClientPath.Router), ("GET", 16, 400_000, ClientPath.Router), ("SET", 1, 40_000, ClientPath.Router),
         ("GET", 1, 40_000, ClientPath.Router),
 
-        // Short runs skip the cases that connect directly to the masters, because with threads redis-benchmark checks only four times a second whether it is done.
+        // Short runs skip the cases that connect directly to the masters, because with threads redis-benchmark checks only four times a second whether it is
+        // done.
         ("SET", 16, 1_200_000, ClientPath.MastersByThreads), ("GET", 16, 1_200_000, ClientPath.MastersByThreads), ("SET", 16, 1_200_000, ClientPath.Masters),
         ("GET", 16, 1_200_000, ClientPath.Masters),
     ];
@@ -27,7 +28,10 @@ internal static class ShardsComparison
     {
         Router,
 
-        /// <summary>Requests go directly to the masters. The benchmark client is set up identically for sharded and unsharded servers: one thread, and the same total number of keys.</summary>
+        /// <summary>
+        /// Requests go directly to the masters. The benchmark client is set up identically for sharded and unsharded servers: one thread, and the same total
+        /// number of keys.
+        /// </summary>
         Masters,
 
         /// <summary>

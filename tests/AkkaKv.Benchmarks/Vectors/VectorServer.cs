@@ -12,7 +12,8 @@ internal abstract class VectorServer(ServerProcess server, float[][] queries) : 
     private const double RecallGoal = 0.95;
     private const int EfMax = 2000;
 
-    // The number of vectors in a warm-up collection. It is built first, so that one-off allocations, mainly by the JIT compiler, are not counted as the memory used by vectors.
+    // The number of vectors in a warm-up collection. It is built first, so that one-off allocations, mainly by the JIT compiler, are not counted as the memory
+    // used by vectors.
     private const int WarmUpCount = 3000;
 
     private int _ef;

@@ -2,7 +2,9 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>Tests Node.js client libraries, and packages built on them, against a cluster: in sentinel mode and through the router, including during failovers.</summary>
+/// <summary>
+/// Tests Node.js client libraries, and packages built on them, against a cluster: in sentinel mode and through the router, including during failovers.
+/// </summary>
 [Collection(SharedCluster.Collection)]
 public sealed class NodeClientFailoverTests(SharedCluster shared)
 {

@@ -8,7 +8,9 @@ public static class PythonScripts
     /// <summary>The name under which tests/install-peers installs a Python interpreter with a current redis-py.</summary>
     public const string RedisPy = "python-redis-7";
 
-    /// <summary>The name under which tests/install-peers installs a Python interpreter with RedisVL. It is separate because RedisVL needs an older redis-py.</summary>
+    /// <summary>
+    /// The name under which tests/install-peers installs a Python interpreter with RedisVL. It is separate because RedisVL needs an older redis-py.
+    /// </summary>
     public const string RedisVl = "python-redisvl";
 
     /// <summary>Runs a script to its end and asserts that it reports success.</summary>

@@ -5,7 +5,10 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>Tests search through real client libraries and frameworks, used as applications use them. Each test drops its indexes afterwards and expects the same answers from every kind of server.</summary>
+/// <summary>
+/// Tests search through real client libraries and frameworks, used as applications use them. Each test drops its indexes afterwards and expects the same
+/// answers from every kind of server.
+/// </summary>
 public abstract class SearchClientTests(ISharedServer server)
 {
     [Theory]

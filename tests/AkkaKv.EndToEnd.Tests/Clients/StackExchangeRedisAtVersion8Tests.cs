@@ -51,7 +51,8 @@ public sealed class StackExchangeRedisAtVersion8Tests
                 Assert.True(works(), $"{features} in {protocol}");
             }
 
-            // Two StackExchange.Redis features are tested separately: ReplicaCommands here, because it has only an async API, and ClusterSlotStats in its own test, because it needs a cluster.
+            // Two StackExchange.Redis features are tested separately: ReplicaCommands here, because it has only an async API, and ClusterSlotStats in its own
+            // test, because it needs a cluster.
             await server.ReplicaOfAsync(null!);
             IEnumerable<string> turnedOn = typeof(RedisFeatures).GetProperties().Where(feature => feature.GetValue(server.Features) is true)
                 .Select(feature => feature.Name);

@@ -18,7 +18,8 @@ internal sealed class RandomRedisConf
     [
         "dir", "port", "tls-port", "tls-replication", "tls-cluster", "bind", "daemonize", "syslog-enabled", "cluster-enabled", "replicaof", "aclfile",
         "bind-source-addr",
-        // These three cannot be compared with Redis: maxclients is lowered when the open file limit is low, Debian's Redis refuses activedefrag, and AkkaKv caps proto-max-bulk-len.
+        // These three cannot be compared with Redis: maxclients is lowered when the open file limit is low, Debian's Redis refuses activedefrag, and AkkaKv
+        // caps proto-max-bulk-len.
         "maxclients", "activedefrag", "proto-max-bulk-len",
     ];
 
@@ -144,7 +145,10 @@ internal sealed class RandomRedisConf
         return fitting.Length == 0 ? parameter.Show(new ServerSettings()) is { Length: > 0 } usual ? usual : "\"\"" : Pick(fitting);
     }
 
-    /// <summary>Whether AkkaKv accepts a value for a parameter. Giving such values to Redis tests that AkkaKv accepts nothing that Redis rejects; the deliberately invalid lines test the reverse.</summary>
+    /// <summary>
+    /// Whether AkkaKv accepts a value for a parameter. Giving such values to Redis tests that AkkaKv accepts nothing that Redis rejects; the deliberately
+    /// invalid lines test the reverse.
+    /// </summary>
     private static bool Takes(ConfigParameter parameter, string value)
     {
         string text = value is ['"', .. var inner, '"'] ? inner : value;

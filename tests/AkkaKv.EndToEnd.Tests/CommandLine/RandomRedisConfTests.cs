@@ -3,7 +3,10 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.CommandLine;
 
-/// <summary>Gives random redis.conf files and command-line options to both redis-server and akkakv. Both must reject them with the same message, or start with the same parameters and users. REDIS_CONF_SEEDS sets the number of files; a seed gives the same file on every machine.</summary>
+/// <summary>
+/// Gives random redis.conf files and command-line options to both redis-server and akkakv. Both must reject them with the same message, or start with the same
+/// parameters and users. REDIS_CONF_SEEDS sets the number of files; a seed gives the same file on every machine.
+/// </summary>
 public sealed class RandomRedisConfTests : IDisposable
 {
     private const string User = "tester";

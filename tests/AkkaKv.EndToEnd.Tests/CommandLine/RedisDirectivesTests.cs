@@ -20,7 +20,10 @@ public sealed class RedisDirectivesTests : IDisposable
         "tls-protocols", "tls-session-caching", "tls-key-file-pass", "tls-client-key-file-pass", "activedefrag", "oom-score-adj-values",
     ];
 
-    /// <summary>The redis.conf lines that are not compared with redis-server 7.0: useless values that only one server rejects, and notify-keyspace-events values that happen to be valid flags in Redis 8.</summary>
+    /// <summary>
+    /// The redis.conf lines that are not compared with redis-server 7.0: useless values that only one server rejects, and notify-keyspace-events values that
+    /// happen to be valid flags in Redis 8.
+    /// </summary>
     private static readonly HashSet<string> Odd =
     [
         "dbfilename \"\"", "tls-replication yes", "notify-keyspace-events local", "notify-keyspace-events no",

@@ -100,7 +100,10 @@ internal static class RedisSideBySide
             || (pair.First.StartsWith(">>> '", StringComparison.Ordinal) && pair.Second.EndsWith(" ********'", StringComparison.Ordinal)));
     }
 
-    /// <summary>Splits a server's error output into lines for comparison. Drops the word that Redis quotes in "Error in user declaration", because it is not the offending word and may be the password.</summary>
+    /// <summary>
+    /// Splits a server's error output into lines for comparison. Drops the word that Redis quotes in "Error in user declaration", because it is not the
+    /// offending word and may be the password.
+    /// </summary>
     private static string[] Words(string text) =>
         [.. text.Split('\n').Where(line => line.Length > 0 && !char.IsAsciiDigit(line[0]))
             .Select(line => Regex.Replace(line, "^(Error in user declaration) '.*?'", "$1"))];

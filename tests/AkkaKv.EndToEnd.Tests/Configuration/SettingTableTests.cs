@@ -13,7 +13,9 @@ public sealed class SettingTableTests
 {
     private readonly LoadedConfiguration _reference = ConfigurationLoader.Load(SystemDisk.Instance, [], [], new Hashtable());
 
-    /// <summary>Loading reference.conf reports a problem for each path in it that no code reads ("is not a setting"), and for each setting that it lacks ("is missing").</summary>
+    /// <summary>
+    /// Loading reference.conf reports a problem for each path in it that no code reads ("is not a setting"), and for each setting that it lacks ("is missing").
+    /// </summary>
     [Fact]
     public void Exactly_the_paths_of_the_reference_are_read() => Assert.Empty(_reference.Problems);
 

@@ -7,7 +7,9 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Creates random ACL users and rules on AkkaKv and on a reference server, and compares how both describe the users, accept logins and refuse commands.</summary>
+/// <summary>
+/// Creates random ACL users and rules on AkkaKv and on a reference server, and compares how both describe the users, accept logins and refuse commands.
+/// </summary>
 public sealed class AccessDifferentialTests
 {
     private const int StepsPerSeed = 1500;
@@ -98,7 +100,10 @@ public sealed class AccessDifferentialTests
         }
     }
 
-    /// <summary>Normalises a reply for comparison. This is needed because Redis 7.0 lists a user's individual command rules in hash table order, and the reply to HELLO includes the client's id.</summary>
+    /// <summary>
+    /// Normalises a reply for comparison. This is needed because Redis 7.0 lists a user's individual command rules in hash table order, and the reply to HELLO
+    /// includes the client's id.
+    /// </summary>
     private static string Comparable(ReferenceServer peer, Request request, byte[] reply)
     {
         if (request.Name == "HELLO")

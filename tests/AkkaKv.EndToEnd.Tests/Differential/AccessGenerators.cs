@@ -34,7 +34,9 @@ internal static class AccessGenerators
         "skip-sanitize-payload", "bogus", "", "(~x* +get)", "(+@all ~y*", "%R~x* +@read)", "(%W~x* +set -get)", "()", "(+nosuch)", "(~q",
     ];
 
-    /// <summary>Generates the requests of one random ACL test step: a change to a user, a query about users, or a login followed by commands run as that user.</summary>
+    /// <summary>
+    /// Generates the requests of one random ACL test step: a change to a user, a query about users, or a login followed by commands run as that user.
+    /// </summary>
     public static List<Request> Step(ArgumentPool pool)
     {
         string user = pool.Pick<string>(Users);

@@ -179,7 +179,10 @@ public sealed partial class BlockingDifferentialTests
             _ids = [.. _connections.Select(connection => Parse(connection.Execute([Request.Of("CLIENT", "ID")])[0]).Integer)];
         }
 
-        /// <summary>Sends a command on one connection, and waits for its reply or until the number of blocked connections equals <paramref name="waiting"/>. Returns the replies that all connections have received.</summary>
+        /// <summary>
+        /// Sends a command on one connection, and waits for its reply or until the number of blocked connections equals <paramref name="waiting"/>. Returns the
+        /// replies that all connections have received.
+        /// </summary>
         public List<string> Do(int client, string line, int? waiting)
         {
             OutputBuffer output = new();

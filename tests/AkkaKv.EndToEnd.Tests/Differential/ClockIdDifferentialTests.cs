@@ -82,7 +82,10 @@ public sealed partial class ClockIdDifferentialTests
     [GeneratedRegex(@"\b\d{13}\b(?!-)")]
     private static partial Regex Moment();
 
-    /// <summary>Replaces one server's stream entry ids with sequence numbers. It counts separately for each key, because two streams may get the same id in the same millisecond.</summary>
+    /// <summary>
+    /// Replaces one server's stream entry ids with sequence numbers. It counts separately for each key, because two streams may get the same id in the same
+    /// millisecond.
+    /// </summary>
     private sealed class IdNumbering
     {
         private readonly Dictionary<(string Key, string Id), int> _numbers = [];

@@ -42,7 +42,8 @@ internal sealed class DifferentialRun : IDisposable
         string end = $"~end of run {++_run}~";
         _control.Execute([Request.Of("FLUSHALL")]);
 
-        // Write the start marker in a database that the generated commands never select, so that Redis emits a SELECT before this run's first replicated command.
+        // Write the start marker in a database that the generated commands never select, so that Redis emits a SELECT before this run's first replicated
+        // command.
         _tap.Skip(_control, database: 15, $"~begin of run {_run}~");
         using RawConnection connection = _redis.Connect();
         using EngineUnderTest engine = new(_redis.Peer.Version);
@@ -85,7 +86,9 @@ internal sealed class DifferentialRun : IDisposable
             : $"{whose} replication stream gives other data. It ends with:\n    {string.Join("\n    ", stream.TakeLast(8))}";
     }
 
-    /// <summary>Compares the final data of both servers by reading every key of every database, and then DEBUG DIGEST. Returns the first difference, or null.</summary>
+    /// <summary>
+    /// Compares the final data of both servers by reading every key of every database, and then DEBUG DIGEST. Returns the first difference, or null.
+    /// </summary>
     private string? DataDifference(RawConnection connection, EngineUnderTest engine)
     {
         if (ReplyDifference(connection, engine, [Request.Of("DISCARD")]) is { } open)

@@ -3,7 +3,10 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Generates random hash commands of the kinds added after Redis 7.0. Every expiry time is in the past or far in the future, so no field expires during a test run.</summary>
+/// <summary>
+/// Generates random hash commands of the kinds added after Redis 7.0. Every expiry time is in the past or far in the future, so no field expires during a test
+/// run.
+/// </summary>
 /// <remarks>Field expiry times are not queried in seconds from Valkey, because it rounds to the nearest second while Redis rounds up.</remarks>
 internal static class FieldExpiryGenerators
 {

@@ -33,7 +33,10 @@ internal static class GeoGenerators
         pool => pool.Chance(30) ? [pool.Word("SET"), pool.Key(), pool.Value()] : [pool.Word("DEL"), pool.Key()],
     ];
 
-    /// <summary>Generators of the geo searches that only Valkey has (BYPOLYGON), and of GEOADD commands that give them data. None uses WITHCOORD, because Valkey still prints coordinates with Redis 7.0's digits.</summary>
+    /// <summary>
+    /// Generators of the geo searches that only Valkey has (BYPOLYGON), and of GEOADD commands that give them data. None uses WITHCOORD, because Valkey still
+    /// prints coordinates with Redis 7.0's digits.
+    /// </summary>
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Valkey =
     [
         pool => [pool.Word("GEOADD"), pool.Key(), .. Positions(pool, pool.Random.Next(1, 6))],

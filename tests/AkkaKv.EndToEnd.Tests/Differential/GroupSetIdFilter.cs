@@ -6,7 +6,10 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// </summary>
 internal static class GroupSetIdFilter
 {
-    /// <summary>Returns the commands with two things removed: each XGROUP SETID that only repeats the last-delivered id of the preceding XCLAIM, and each MULTI/EXEC pair around a single XCLAIM.</summary>
+    /// <summary>
+    /// Returns the commands with two things removed: each XGROUP SETID that only repeats the last-delivered id of the preceding XCLAIM, and each MULTI/EXEC
+    /// pair around a single XCLAIM.
+    /// </summary>
     public static List<Request> Without(List<Request> commands)
     {
         List<Request> kept = [];

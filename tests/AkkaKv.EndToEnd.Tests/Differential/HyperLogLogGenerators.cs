@@ -46,7 +46,9 @@ internal static class HyperLogLogGenerators
 
     private static byte[] Damaged => ArgumentPool.Bytes("damaged");
 
-    /// <summary>Whether a generated command uses the deliberately corrupted HyperLogLog as its key. The test must not append an extra element to such a command.</summary>
+    /// <summary>
+    /// Whether a generated command uses the deliberately corrupted HyperLogLog as its key. The test must not append an extra element to such a command.
+    /// </summary>
     public static bool IsFragile(List<byte[]> arguments) => arguments.Count > 1 && arguments[1].AsSpan().SequenceEqual(Damaged);
 
     private static IEnumerable<byte[]> Elements(ArgumentPool pool, int most)

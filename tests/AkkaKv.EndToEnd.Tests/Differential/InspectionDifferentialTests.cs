@@ -9,7 +9,10 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <summary>Compares the newer commands that inspect a server and its clients, each with the Redis or Valkey server that supports it.</summary>
 public sealed partial class InspectionDifferentialTests
 {
-    /// <summary>The setup commands for each of the extra client connections that the tests inspect. Connection 0 is named c0, connection 1 c1, and so on; in a request, {0} stands for the client id of connection 0.</summary>
+    /// <summary>
+    /// The setup commands for each of the extra client connections that the tests inspect. Connection 0 is named c0, connection 1 c1, and so on; in a request,
+    /// {0} stands for the client id of connection 0.
+    /// </summary>
     private static readonly string[] Others =
     [
         "CLIENT SETINFO LIB-NAME one|CLIENT SETINFO LIB-VER 1.0|SELECT 2",

@@ -9,7 +9,10 @@ public sealed class NewerCommandDifferentialTests
     private const int RoundsDefault = 2;
     private const string AllEvents = "AKEmnocSTIV";
 
-    /// <summary>The commands left out of this comparison. SCAN removes expired keys in hash table order, which differs between servers. Other tests compare OBJECT. MULTI would queue the PUBLISH that the test sends after each command to separate its keyspace events.</summary>
+    /// <summary>
+    /// The commands left out of this comparison. SCAN removes expired keys in hash table order, which differs between servers. Other tests compare OBJECT.
+    /// MULTI would queue the PUBLISH that the test sends after each command to separate its keyspace events.
+    /// </summary>
     private static readonly string[] Others = ["SCAN", "OBJECT", "MULTI", "EXEC", "DISCARD"];
 
     public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;

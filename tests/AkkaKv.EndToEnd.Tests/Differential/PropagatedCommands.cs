@@ -6,7 +6,8 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <summary>Reads and compares streams of propagated commands.</summary>
 internal static class PropagatedCommands
 {
-    // The allowed difference between the timestamps in two servers' propagated commands. The servers read their clocks at different moments, which can be far apart on a busy machine.
+    // The allowed difference between the timestamps in two servers' propagated commands. The servers read their clocks at different moments, which can be far
+    // apart on a busy machine.
     private const long ClockToleranceMs = 60_000;
     private const byte StreamType = 19;
 
@@ -36,7 +37,10 @@ internal static class PropagatedCommands
     }
 
     /// <summary>Describes the first difference between two streams of propagated commands; null if they are equivalent.</summary>
-    /// <remarks>The order of consecutive deletions is ignored, because a command that finds several expired keys deletes them in hash table order, which differs between servers.</remarks>
+    /// <remarks>
+    /// The order of consecutive deletions is ignored, because a command that finds several expired keys deletes them in hash table order, which differs between
+    /// servers.
+    /// </remarks>
     public static string? Difference(List<Request> expected, List<Request> actual)
     {
         List<Request> left = SortDeletions(GroupSetIdFilter.Without(expected));

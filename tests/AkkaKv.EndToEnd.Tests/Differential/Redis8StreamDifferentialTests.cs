@@ -8,7 +8,10 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Runs random stream commands, including those new in Redis 8, on AkkaKv and Redis 8.8. Replicated and restored streams are compared with XINFO, because DEBUG DIGEST omits consumer groups and producers.</summary>
+/// <summary>
+/// Runs random stream commands, including those new in Redis 8, on AkkaKv and Redis 8.8. Replicated and restored streams are compared with XINFO, because DEBUG
+/// DIGEST omits consumer groups and producers.
+/// </summary>
 public sealed class Redis8StreamDifferentialTests
 {
     private const int CommandsPerRound = 2500;
@@ -39,7 +42,8 @@ public sealed class Redis8StreamDifferentialTests
             theirs.Ask("SELECT", "0");
             tap.Skip(control, database: 15, $"~begin {round}~");
 
-            // Every other round sets stream counters such as ENTRIESREAD to arbitrary values. A consumer group can then seem to have read more entries than were added, and even Redis's replicas report different counts from their master, so those fields are not compared.
+            // Every other round sets stream counters such as ENTRIESREAD to arbitrary values. A consumer group can then seem to have read more entries than
+            // were added, and even Redis's replicas report different counts from their master, so those fields are not compared.
             bool setsCounters = round % 2 == 1;
             string[] miscounted = setsCounters ? ["entries-read", "lag"] : [];
             List<Request> requests = [.. Draw(seed + (10_000 * round)).Where(request => setsCounters || !SetsCounter(request))];

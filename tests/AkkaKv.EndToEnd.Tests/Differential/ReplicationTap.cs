@@ -52,7 +52,10 @@ internal sealed class ReplicationTap : IDisposable
         }
     }
 
-    /// <summary>Returns every command that Redis has propagated so far. Like <see cref="ReadUntil(string)"/>, but it marks the end itself with a PUBLISH, which leaves no key behind.</summary>
+    /// <summary>
+    /// Returns every command that Redis has propagated so far. Like <see cref="ReadUntil(string)"/>, but it marks the end itself with a PUBLISH, which leaves
+    /// no key behind.
+    /// </summary>
     /// <param name="control">A client connection to the tapped Redis server.</param>
     /// <param name="marker">An unused pub/sub channel that marks the end of the stream.</param>
     public List<Request> ReadUntil(RawConnection control, string marker)

@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Compares raw replies byte for byte, except for legitimate differences: the order of keys, and time values that differ because the two servers ran the command at different moments.</summary>
+/// <summary>
+/// Compares raw replies byte for byte, except for legitimate differences: the order of keys, and time values that differ because the two servers ran the
+/// command at different moments.
+/// </summary>
 internal static class ReplyComparison
 {
     private const long MillisecondTolerance = 60_000;
@@ -89,7 +92,10 @@ internal static class ReplyComparison
         && (left.Kind != RespKind.Array
             || (left.Items.Count == right.Items.Count && left.Items.Zip(right.Items).All(pair => SameShape(pair.First, pair.Second))));
 
-    /// <summary>Whether two replies are equal, allowing small differences in timestamps and idle times. An idle time is the value after "idle", or the third of the four fields of an XPENDING entry.</summary>
+    /// <summary>
+    /// Whether two replies are equal, allowing small differences in timestamps and idle times. An idle time is the value after "idle", or the third of the four
+    /// fields of an XPENDING entry.
+    /// </summary>
     private static bool SameButTimes(RespValue left, RespValue right)
     {
         if (left.Kind != right.Kind)

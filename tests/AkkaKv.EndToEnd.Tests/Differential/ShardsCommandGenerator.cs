@@ -6,7 +6,9 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <param name="seed">The seed of the random generator.</param>
 internal sealed class ShardsCommandGenerator(int seed)
 {
-    /// <summary>Commands that the generator leaves out. Over several shards, a SCAN ends only at the last shard, and SORT with patterns is refused, as in Redis Cluster.</summary>
+    /// <summary>
+    /// Commands that the generator leaves out. Over several shards, a SCAN ends only at the last shard, and SORT with patterns is refused, as in Redis Cluster.
+    /// </summary>
     private static readonly string[] Others = ["SCAN", "SORT", "SORT_RO", "COMMAND"];
 
     /// <summary>Hash tags for a slot in the first, the second and the last shard.</summary>

@@ -45,7 +45,10 @@ internal static class SortGenerators
     private static byte[] Element(ArgumentPool pool) => pool.Chance(94) ? pool.Number(-20, 20)
         : pool.Chance(50) ? Text(pool) : pool.Chance(50) ? Float(pool) : pool.OddNumber();
 
-    /// <summary>Generates a number whose text is too long for a compact sorted set. This forces the large encoding on both servers: Redis's SORT always converts a sorted set to that encoding, whereas AkkaKv's does not.</summary>
+    /// <summary>
+    /// Generates a number whose text is too long for a compact sorted set. This forces the large encoding on both servers: Redis's SORT always converts a
+    /// sorted set to that encoding, whereas AkkaKv's does not.
+    /// </summary>
     private static byte[] Long(ArgumentPool pool) => ArgumentPool.Bytes(new string('0', 70) + pool.Random.Next(20).ToString(CultureInfo.InvariantCulture));
 
     private static byte[] Float(ArgumentPool pool) => ArgumentPool.Bytes(
@@ -72,7 +75,8 @@ internal static class SortGenerators
 
     private static IEnumerable<byte[]> Options(ArgumentPool pool, bool by = true)
     {
-        // Never combine ALPHA with BY, so that an alphabetical SORT compares the members themselves, which are certain to differ in a collection without duplicates.
+        // Never combine ALPHA with BY, so that an alphabetical SORT compares the members themselves, which are certain to differ in a collection without
+        // duplicates.
         bool alphabetic = pool.Chance(30);
         if (alphabetic)
         {

@@ -5,7 +5,10 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Runs random client-side caching commands on three connections (two RESP3, one RESP2) against both AkkaKv and a real redis-server. After each command, every connection must have received the same from both.</summary>
+/// <summary>
+/// Runs random client-side caching commands on three connections (two RESP3, one RESP2) against both AkkaKv and a real redis-server. After each command, every
+/// connection must have received the same from both.
+/// </summary>
 public sealed class TrackingDifferentialTests
 {
     private const int CommandsPerSeed = 1500;
@@ -67,7 +70,9 @@ public sealed class TrackingDifferentialTests
         };
     }
 
-    /// <summary>Formats a reply for comparison. Client ids differ between the two servers, so each is replaced by the test connection's index in braces.</summary>
+    /// <summary>
+    /// Formats a reply for comparison. Client ids differ between the two servers, so each is replaced by the test connection's index in braces.
+    /// </summary>
     private static string Show(RespValue value, string line, long[] ids)
     {
         string text = value.ToString();

@@ -26,7 +26,10 @@ public sealed class ClusterPartitionProxy : IDisposable
         _ = AcceptAsync(listener, announcedPort, port);
     }
 
-    /// <summary>Partitions two groups of nodes, given by their announced ports: closes the connections between the groups and refuses new ones. All other connections work.</summary>
+    /// <summary>
+    /// Partitions two groups of nodes, given by their announced ports: closes the connections between the groups and refuses new ones. All other connections
+    /// work.
+    /// </summary>
     public void Cut(int[] one, int[] other)
     {
         lock (_gate)

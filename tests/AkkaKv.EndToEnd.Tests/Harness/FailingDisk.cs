@@ -1,6 +1,9 @@
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
-/// <summary>Makes fsync, write or rename fail for chosen files of real processes, by compiling failing-disk.c and loading it with LD_PRELOAD. The fault can be changed while a process runs, so one process can serve many test cases.</summary>
+/// <summary>
+/// Makes fsync, write or rename fail for chosen files of real processes, by compiling failing-disk.c and loading it with LD_PRELOAD. The fault can be changed
+/// while a process runs, so one process can serve many test cases.
+/// </summary>
 public sealed class FailingDisk : IDisposable
 {
     private readonly TestDirectory _directory = new();

@@ -5,7 +5,11 @@ namespace AkkaKv.EndToEnd.Tests.Harness;
 /// <summary>Asks a sentinel to fail over a healthy master.</summary>
 public static class PlannedFailover
 {
-    /// <summary>Sends SENTINEL FAILOVER until the master has changed, and returns the new master's port. An OK reply only means that a failover has begun: the master keeps its role if its successor does not catch up within a second, or if only one of the two has learned a new cluster's id. The command is never repeated while a failover is running, because that could cause a second one.</summary>
+    /// <summary>
+    /// Sends SENTINEL FAILOVER until the master has changed, and returns the new master's port. An OK reply only means that a failover has begun: the master
+    /// keeps its role if its successor does not catch up within a second, or if only one of the two has learned a new cluster's id. The command is never
+    /// repeated while a failover is running, because that could cause a second one.
+    /// </summary>
     public static async Task<int> RunAsync(int sentinel, string name, params string[] options)
     {
         int old = await AwaitRestAsync(sentinel, name);

@@ -59,7 +59,10 @@ public sealed class RespConnection : IDisposable
         return await connection.CallAsync(request);
     }
 
-    /// <summary>Sets a key and waits until the given number of replicas have it. SET and WAIT use the same connection, because WAIT only covers that connection's writes.</summary>
+    /// <summary>
+    /// Sets a key and waits until the given number of replicas have it. SET and WAIT use the same connection, because WAIT only covers that connection's
+    /// writes.
+    /// </summary>
     public static async Task SetOnReplicasAsync(int port, string key, string value, int replicas, SslClientAuthenticationOptions? tls = null)
     {
         using RespConnection connection = await OpenAsync(port, tls);

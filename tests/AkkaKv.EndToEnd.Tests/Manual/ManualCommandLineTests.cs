@@ -43,7 +43,10 @@ public sealed class ManualCommandLineTests
 
     private static IEnumerable<string> ArgumentsIn(string code) => Invocation.Matches(code.Replace("\\\n", " ")).Select(found => found.Groups[1].Value);
 
-    /// <summary>Lists the errors in a command line from the manual. Unless <c>isComplete</c> is set, missing required arguments are not errors, because inline code often only names a command.</summary>
+    /// <summary>
+    /// Lists the errors in a command line from the manual. Unless <c>isComplete</c> is set, missing required arguments are not errors, because inline code
+    /// often only names a command.
+    /// </summary>
     private static IEnumerable<string> ProblemsOf(string line, bool isComplete)
     {
         string[] arguments = [.. CommandLineParser.SplitCommandLine(Regex.Replace(line, @"[\[\]…']", "")).Select(FillPlaceholder)];

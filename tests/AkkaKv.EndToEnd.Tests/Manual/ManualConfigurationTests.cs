@@ -76,7 +76,9 @@ public sealed class ManualConfigurationTests : IDisposable
     private static bool IsOpenSection(string path) =>
         path is "akkakv.gateway.users" or "akkakv.sentinel.users" or "akkakv.sentinel.masters" or "akkakv.parameters";
 
-    /// <summary>Finds the configuration examples on a manual page: code blocks that begin with <c>akkakv</c>, and inline assignments, which may leave that prefix out.</summary>
+    /// <summary>
+    /// Finds the configuration examples on a manual page: code blocks that begin with <c>akkakv</c>, and inline assignments, which may leave that prefix out.
+    /// </summary>
     private static IEnumerable<string> Fragments(MarkdownPage page, string[] paths) =>
         page.Blocks.Where(block => Regex.IsMatch(block, @"\A\s*akkakv(\.[\w.-]+)? *[={]")).Concat(
             from code in page.InlineCode

@@ -4,7 +4,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Node;
 
-/// <summary>Tests that large values, which the server receives directly into the memory where they will be stored, stay intact whatever commands a client uses.</summary>
+/// <summary>
+/// Tests that large values, which the server receives directly into the memory where they will be stored, stay intact whatever commands a client uses.
+/// </summary>
 public sealed class LargeValueTests
 {
     private static readonly int[] Lengths = [16_384, 32_768, 65_536, 1_000_001, 20_000_000];
@@ -126,7 +128,8 @@ public sealed class LargeValueTests
         using RespConnection client = await node.ConnectAsync();
         await client.CallAsync("CONFIG", "SET", "client-query-buffer-limit", "1mb");
 
-        // First send a large request to grow the server's receive buffer, so that much of the next request has already arrived when the server checks its length.
+        // First send a large request to grow the server's receive buffer, so that much of the next request has already arrived when the server checks its
+        // length.
         await client.CallAsync(["MSET", .. Enumerable.Range(0, 100).SelectMany(number => (string[])[$"key:{number}", Text(5000, number)])]);
         for (int i = 0; i < 3; i++)
         {

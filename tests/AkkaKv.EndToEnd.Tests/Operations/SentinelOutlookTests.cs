@@ -32,7 +32,8 @@ public sealed class SentinelOutlookTests
         var sentinel = system.ActorSelection($"akka.tcp://outlook@127.0.0.1:{clusterPort}/user/node");
         Task<object> AskAsync(int version) => sentinel.Ask(new SentinelViewRequest { OutlookVersion = version }, TimeSpan.FromSeconds(10));
 
-        // Retry until the sentinel's answer is serialized with Hyperion. The sentinel answers in JSON until its self-test of the Hyperion serializer has passed.
+        // Retry until the sentinel's answer is serialized with Hyperion. The sentinel answers in JSON until its self-test of the Hyperion serializer has
+        // passed.
         var outlook = await Eventually.ResultAsync("an answer by Hyperion", async () => await AskAsync(SentinelOutlook.Version) as SentinelOutlook);
 
         Assert.Contains(outlook.Masters, master => master is { Name: "other", Nodes: [{ IsMaster: true }] });

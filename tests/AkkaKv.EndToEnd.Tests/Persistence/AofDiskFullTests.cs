@@ -2,7 +2,9 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Persistence;
 
-/// <summary>Tests a node whose disk is full. The node gets a small file system of its own, so the tests run only where the current user may mount one.</summary>
+/// <summary>
+/// Tests a node whose disk is full. The node gets a small file system of its own, so the tests run only where the current user may mount one.
+/// </summary>
 public sealed class AofDiskFullTests
 {
     [SmallDiskFact]

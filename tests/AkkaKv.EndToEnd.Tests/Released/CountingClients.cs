@@ -4,7 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Released;
 
-/// <summary>Clients that increment counters in many hash slots through a router. They never retry a request, and record every reply that is not the counter's expected next value.</summary>
+/// <summary>
+/// Clients that increment counters in many hash slots through a router. They never retry a request, and record every reply that is not the counter's expected
+/// next value.
+/// </summary>
 internal sealed class CountingClients : IAsyncDisposable
 {
     private const int ClientCount = 4;

@@ -4,7 +4,10 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Released;
 
-/// <summary>Tests opening a data directory written by an earlier release. That release ran <c>akkakv local --shards 2</c>, and was shut down cleanly after a failover and a slot move.</summary>
+/// <summary>
+/// Tests opening a data directory written by an earlier release. That release ran <c>akkakv local --shards 2</c>, and was shut down cleanly after a failover
+/// and a slot move.
+/// </summary>
 public sealed class ReleasedClusterTests : IDisposable
 {
     /// <summary>The base port is fixed, because the data files saved by the old release identify the nodes by their addresses.</summary>

@@ -4,7 +4,10 @@ using AkkaKv.EndToEnd.Tests.Persistence;
 
 namespace AkkaKv.EndToEnd.Tests.Released;
 
-/// <summary>Tests that data directories written by released versions can still be opened. Each test folder holds a directory and its expected content. The directory was written by a process named <c>node</c>, or by an unnamed one, which used its address as its name.</summary>
+/// <summary>
+/// Tests that data directories written by released versions can still be opened. Each test folder holds a directory and its expected content. The directory was
+/// written by a process named <c>node</c>, or by an unnamed one, which used its address as its name.
+/// </summary>
 public sealed class ReleasedDirectoryTests : IDisposable
 {
     private readonly TestDirectory _directory = new();

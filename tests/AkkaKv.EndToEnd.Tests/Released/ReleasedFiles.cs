@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.EndToEnd.Tests.Released;
 
-/// <summary>Locates the test fixtures that released versions of AkkaKv have written. They are stored next to this source file, in one folder per commit.</summary>
+/// <summary>
+/// Locates the test fixtures that released versions of AkkaKv have written. They are stored next to this source file, in one folder per commit.
+/// </summary>
 internal static class ReleasedFiles
 {
     /// <summary>The full path of a file or folder that a released version wrote.</summary>

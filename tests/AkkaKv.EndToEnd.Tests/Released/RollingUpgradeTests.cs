@@ -3,7 +3,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.EndToEnd.Tests.Released;
 
-/// <summary>Upgrades a cluster that runs the last release (two shards with quorum writes) one process at a time, while clients increment counters through the router.</summary>
+/// <summary>
+/// Upgrades a cluster that runs the last release (two shards with quorum writes) one process at a time, while clients increment counters through the router.
+/// </summary>
 public sealed class RollingUpgradeTests : IAsyncLifetime
 {
     private static readonly string? ReleasedProgram = Environment.GetEnvironmentVariable("RELEASED_PROGRAM");
@@ -15,7 +17,8 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        // Use a long down-after, so that a busy test machine causes no unplanned failovers. Stopping a master does not depend on it, because the master hands over its role first.
+        // Use a long down-after, so that a busy test machine causes no unplanned failovers. Stopping a master does not depend on it, because the master hands
+        // over its role first.
         _cluster = await LocalCluster.StartShardsAsync(ReleasedProgram!, shards: 2, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=3s");
         _routerPort = _cluster.RouterPort;
         await _clients.UseAsync(_routerPort);

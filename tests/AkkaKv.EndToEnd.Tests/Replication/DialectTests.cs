@@ -51,7 +51,8 @@ public sealed class DialectTests
         var id = client.Ask(add).Text;
         await AssertRefusedAsync(attached);
 
-        // For a replica that connects after the unsupported key was written, the master notices the incompatibility only while it creates that replica's snapshot.
+        // For a replica that connects after the unsupported key was written, the master notices the incompatibility only while it creates that replica's
+        // snapshot.
         using var late = new RealRedis(ReferenceServer.Valkey, follow);
         await Eventually.TrueAsync("the snapshot", async () => await master.InfoAsync("stats", "sync_full") == "2");
         await AssertRefusedAsync(late);

@@ -4,7 +4,10 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>Tests a replica whose master sends randomly or maliciously damaged bytes. The replica may reject or load them, but must keep answering and stay within a memory limit. Set AKKAKV_MUTATIONS for more rounds.</summary>
+/// <summary>
+/// Tests a replica whose master sends randomly or maliciously damaged bytes. The replica may reject or load them, but must keep answering and stay within a
+/// memory limit. Set AKKAKV_MUTATIONS for more rounds.
+/// </summary>
 public sealed class HostileMasterTests
 {
     private const string EndMarker = "the end of the load";
@@ -99,7 +102,8 @@ public sealed class HostileMasterTests
     {
         var serving = master.ServeOnceAsync(bytes);
 
-        // Alternate between two names for the master's host. The replica takes each for a new master, so it connects without a retry delay and does not try a partial resynchronisation.
+        // Alternate between two names for the master's host. The replica takes each for a new master, so it connects without a retry delay and does not try a
+        // partial resynchronisation.
         await replica.CallAsync("REPLICAOF", "NO", "ONE");
         await replica.CallAsync("REPLICAOF", round % 2 == 0 ? "127.0.0.1" : "localhost", $"{master.Port}");
         await serving;

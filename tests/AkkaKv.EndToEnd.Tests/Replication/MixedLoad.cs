@@ -4,7 +4,9 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>Generates a random write load, reproducible from a seed. It covers all data types, expiries, transactions and scripts, and includes invalid commands.</summary>
+/// <summary>
+/// Generates a random write load, reproducible from a seed. It covers all data types, expiries, transactions and scripts, and includes invalid commands.
+/// </summary>
 internal static class MixedLoad
 {
     private const int Together = 100;

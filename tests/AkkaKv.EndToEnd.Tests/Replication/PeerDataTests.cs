@@ -12,7 +12,9 @@ public sealed class PeerDataTests
     private const string AofDirectory = "appendonlydir";
     private const string AppendOnly = "akkakv.persistence.appendonly=on";
 
-    /// <summary>The seed for the random data. Some seeds other than the default trigger the Redis and Valkey bugs that docs/redis-8.md lists under "As their replica".</summary>
+    /// <summary>
+    /// The seed for the random data. Some seeds other than the default trigger the Redis and Valkey bugs that docs/redis-8.md lists under "As their replica".
+    /// </summary>
     private static int Seed => DifferentialTest.Setting("PEER_DATA_SEED", 1);
 
     [RequiresProgramTheory(ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]

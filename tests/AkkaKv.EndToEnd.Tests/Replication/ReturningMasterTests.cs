@@ -2,7 +2,9 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>A crashed master restarts from its saved data, which cover a prefix of the new master's replication stream, and resynchronises partially from there.</summary>
+/// <summary>
+/// A crashed master restarts from its saved data, which cover a prefix of the new master's replication stream, and resynchronises partially from there.
+/// </summary>
 public sealed class ReturningMasterTests
 {
     [Fact]

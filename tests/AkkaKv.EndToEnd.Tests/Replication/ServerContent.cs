@@ -78,7 +78,10 @@ internal static class ServerContent
         return pairs.Select((pair, index) => $"{Show(pair[0])} {Show(pair[1])} until {(expiries.IsError ? -1 : expiries[index].Integer)}");
     }
 
-    /// <summary>Describes a stream for comparison between servers. Delivery counts, idle consumers and entries-read are left out, because even Redis and Valkey do not replicate every change to them.</summary>
+    /// <summary>
+    /// Describes a stream for comparison between servers. Delivery counts, idle consumers and entries-read are left out, because even Redis and Valkey do not
+    /// replicate every change to them.
+    /// </summary>
     private static IEnumerable<string> Stream(RawConnection connection, string key)
     {
         yield return $"last id {Field(connection.Ask("XINFO", "STREAM", key), "last-generated-id")}";

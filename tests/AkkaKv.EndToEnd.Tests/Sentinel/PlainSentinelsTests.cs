@@ -73,7 +73,8 @@ public sealed class PlainSentinelsTests
             await Eventually.TrueAsync(
                 $"sentinel {leader} leads", async () => (await RespConnection.OnceAsync(leader, "SENTINEL", "failover", "mymaster")).Text == "OK");
             master = await SentinelGroup.SettledAsync(sentinels.Ports, servers.Ports, old: master);
-            // Wait for the leader to finish its failover, because a redis-sentinel that learns of another failover before then can keep reporting the wrong master.
+            // Wait for the leader to finish its failover, because a redis-sentinel that learns of another failover before then can keep reporting the wrong
+            // master.
             await Eventually.TrueAsync($"sentinel {leader} has ended", async () =>
                 !(await MasterAsync(leader))["flags"].Contains("failover_in_progress", StringComparison.Ordinal));
         }

@@ -20,7 +20,8 @@ public sealed class StalledDiskTests
         using var administrator = await RespConnection.OpenAsync(sentinel);
         var change = administrator.CallAsync("SENTINEL", "SET", "mymaster", "parallel-syncs", "2");
 
-        // Keep writing for longer than it would take the master to refuse writes without lease renewals: the lease lasts 1.6 s in this test, and writes then wait one more second.
+        // Keep writing for longer than it would take the master to refuse writes without lease renewals: the lease lasts 1.6 s in this test, and writes then
+        // wait one more second.
         for (var stalled = Stopwatch.StartNew(); stalled.Elapsed < TimeSpan.FromSeconds(4);)
         {
             Assert.Equal("OK", (await client.CallAsync("SET", "key", "during")).Text);

@@ -2,7 +2,10 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Sentinel;
 
-/// <summary>Runs sentinel processes configured the way Redis Sentinels usually are: each knows only its own port and the master's address, not the other sentinels. The first ports belong to AkkaKv sentinels, the rest to real redis-sentinel processes.</summary>
+/// <summary>
+/// Runs sentinel processes configured the way Redis Sentinels usually are: each knows only its own port and the master's address, not the other sentinels. The
+/// first ports belong to AkkaKv sentinels, the rest to real redis-sentinel processes.
+/// </summary>
 internal sealed class StandaloneSentinelProcesses : IDisposable
 {
     private readonly TestDirectory _directory = new();

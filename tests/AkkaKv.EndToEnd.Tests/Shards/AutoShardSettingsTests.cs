@@ -46,7 +46,8 @@ public sealed class AutoShardSettingsTests : IDisposable
         StartData(4, 5, 6);
         await Eventually.TrueAsync("half of the slots at the new nodes", async () => await SlotsOfAsync(4, 5, 6) is > 6_000 and < 10_000, Patience);
 
-        // Check that the earlier ACL and CONFIG changes have reached the three new nodes. Wait for each node first: their shard can take slots with only two, so the third may still be starting.
+        // Check that the earlier ACL and CONFIG changes have reached the three new nodes. Wait for each node first: their shard can take slots with only two,
+        // so the third may still be starting.
         foreach (int number in (int[])[4, 5, 6])
         {
             await Eventually.TrueAsync($"node {number} serves", async () =>
@@ -155,7 +156,8 @@ public sealed class AutoShardSettingsTests : IDisposable
 
         foreach (int number in (int[])[1, 2, 3])
         {
-            // Wait until every data node lists the new node as connected. It is listed as failed or disconnected while it restarts to join its shard, and redis-cli ignores such nodes.
+            // Wait until every data node lists the new node as connected. It is listed as failed or disconnected while it restarts to join its shard, and
+            // redis-cli ignores such nodes.
             await Eventually.TrueAsync("the newcomer at every node", async () =>
                 (await RespConnection.OnceAsync(_basePort + Data + number, "CLUSTER", "NODES")).Text.Split('\n')
                     .Any(line => line.StartsWith(id, StringComparison.Ordinal) && line.Split(' ') is [_, _, "slave", .., "connected"]), Patience);

@@ -48,7 +48,8 @@ public sealed class ClusterIdentityTests : IDisposable
             Assert.StartsWith("ERR This node belongs to cluster", (await sentinel.CallAsync("FAILOVER")).Text, StringComparison.Ordinal);
         }
 
-        // Simulate the address of the node's master being taken over by another cluster that has the same secret. Only the node's own files then tell which cluster it belongs to.
+        // Simulate the address of the node's master being taken over by another cluster that has the same secret. Only the node's own files then tell which
+        // cluster it belongs to.
         await StopAsync(2, OtherSentinel);
         StartData(2, Sentinel, $"replication.replicaof={Address(1)}");
         await _processes[1].LineAsync("Refused the replica at", Patience);

@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>Tests the <c>--cluster</c> commands of redis-cli 8.8 and valkey-cli 9.1 against three masters. The first master reports Redis version 8.8, and the others 7.0.</summary>
+/// <summary>
+/// Tests the <c>--cluster</c> commands of redis-cli 8.8 and valkey-cli 9.1 against three masters. The first master reports Redis version 8.8, and the others
+/// 7.0.
+/// </summary>
 public sealed class ClusterToolTests : IDisposable
 {
     private const int NodeCount = 3;
@@ -97,7 +100,10 @@ public sealed class ClusterToolTests : IDisposable
         }
     }
 
-    /// <summary>Sends a request for each key to every master, and counts the replies that equal the expected text. Masters that do not own a key reply with a redirection instead.</summary>
+    /// <summary>
+    /// Sends a request for each key to every master, and counts the replies that equal the expected text. Masters that do not own a key reply with a
+    /// redirection instead.
+    /// </summary>
     private async Task<int> CountAsync(string expected, Func<string, string[]> request)
     {
         int count = 0;

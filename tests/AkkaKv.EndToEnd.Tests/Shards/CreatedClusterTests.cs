@@ -2,7 +2,10 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>Tests a cluster created as in Redis's cluster tutorial: servers with <c>cluster-enabled yes</c>, joined by <c>redis-cli --cluster</c>. No AkkaKv-specific setting is used.</summary>
+/// <summary>
+/// Tests a cluster created as in Redis's cluster tutorial: servers with <c>cluster-enabled yes</c>, joined by <c>redis-cli --cluster</c>. No AkkaKv-specific
+/// setting is used.
+/// </summary>
 public sealed class CreatedClusterTests : IDisposable
 {
     private const int BusPorts = 10;

@@ -105,7 +105,10 @@ public sealed class ClusterRotationTests
         return LogsOf(cluster).All(log => log.Split(text).Length > times);
     });
 
-    /// <summary>Restarts a replica and then kills the master. Existing connections survive a rotation of certificates or the secret, so only a restart shows that new connections work. The failover needs the restarted replica for its quorum.</summary>
+    /// <summary>
+    /// Restarts a replica and then kills the master. Existing connections survive a rotation of certificates or the secret, so only a restart shows that new
+    /// connections work. The failover needs the restarted replica for its quorum.
+    /// </summary>
     private async Task RestartAndFailOverAsync(LocalCluster cluster, RespConnection writer, SslClientAuthenticationOptions? client, string[] sets)
     {
         var address = await RespConnection.OnceAsync(cluster.SentinelPorts[0], client, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster");

@@ -4,7 +4,10 @@ using static AkkaKv.EndToEnd.Tests.Replication.ServerExtensions;
 
 namespace AkkaKv.EndToEnd.Tests.Tls;
 
-/// <summary>Tests replication over TLS (tls-replication), between AkkaKv nodes and between AkkaKv and a real redis-server. The plaintext ports are used only to compare the data.</summary>
+/// <summary>
+/// Tests replication over TLS (tls-replication), between AkkaKv nodes and between AkkaKv and a real redis-server. The plaintext ports are used only to compare
+/// the data.
+/// </summary>
 public sealed class TlsReplicationTests : IDisposable
 {
     private readonly TestAuthority _authority = new();

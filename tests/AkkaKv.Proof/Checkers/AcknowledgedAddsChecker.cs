@@ -20,7 +20,9 @@ public static class AcknowledgedAddsChecker
     /// <param name="key">The key of the list or set.</param>
     /// <param name="history">The operations on the key; all but additions are ignored.</param>
     /// <param name="content">What the key holds at the end.</param>
-    /// <param name="allowed">The periods around failovers in which acknowledged writes may be lost. Empty if no loss is allowed, as when clients WAIT for all replicas.</param>
+    /// <param name="allowed">
+    /// The periods around failovers in which acknowledged writes may be lost. Empty if no loss is allowed, as when clients WAIT for all replicas.
+    /// </param>
     public static AcknowledgedAddsCheckResult Account(
         string key, IEnumerable<Operation> history, IReadOnlyCollection<string> content, IReadOnlyList<FailoverWindow> allowed)
     {

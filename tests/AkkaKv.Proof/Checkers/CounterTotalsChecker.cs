@@ -3,7 +3,10 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Checkers;
 
-/// <summary>Checks that a counter's final value is at least the number of increments that must have survived, and at most the number that may have been applied. Also checks that one master never returns the same value for two increments.</summary>
+/// <summary>
+/// Checks that a counter's final value is at least the number of increments that must have survived, and at most the number that may have been applied. Also
+/// checks that one master never returns the same value for two increments.
+/// </summary>
 public static class CounterTotalsChecker
 {
     private const string Check = "counters";

@@ -146,7 +146,9 @@ public sealed class LinearizationSearch
 
     private static long End(Operation operation) => operation.Outcome == OperationOutcome.Acknowledged ? operation.CompletedUs : Never;
 
-    /// <summary>One level of the depth-first search for a linearization: the operation that was just placed, and the operations that may be placed next.</summary>
+    /// <summary>
+    /// One level of the depth-first search for a linearization: the operation that was just placed, and the operations that may be placed next.
+    /// </summary>
     private sealed class SearchFrame(List<int> candidates, RegisterState state, int chosen)
     {
         public List<int> Candidates { get; } = candidates;

@@ -4,7 +4,9 @@ using AkkaKv.Proof.Histories;
 namespace AkkaKv.Proof.Checkers;
 
 /// <summary>What a key holds according to a sequential model of a register and counter: a value, nothing, or something that is not known yet.</summary>
-/// <param name="IsKnown">Whether the key's value is known. It is false at the start of a part of the history, until a write or a reply determines the value.</param>
+/// <param name="IsKnown">
+/// Whether the key's value is known. It is false at the start of a part of the history, until a write or a reply determines the value.
+/// </param>
 /// <param name="Value">The key's value; null if the key does not exist.</param>
 public readonly record struct RegisterState(bool IsKnown, string? Value)
 {
@@ -14,7 +16,10 @@ public readonly record struct RegisterState(bool IsKnown, string? Value)
     /// <summary>The state of a key whose value is unknown until the first reply reveals it.</summary>
     public static readonly RegisterState Unseen = new(false, null);
 
-    /// <summary>Applies a client operation to the modelled key and returns the key's new state; null if the operation's recorded reply is impossible in the current state.</summary>
+    /// <summary>
+    /// Applies a client operation to the modelled key and returns the key's new state; null if the operation's recorded reply is impossible in the current
+    /// state.
+    /// </summary>
     public RegisterState? After(Operation operation)
     {
         switch (operation.Kind)

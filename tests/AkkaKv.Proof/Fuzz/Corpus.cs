@@ -1,6 +1,8 @@
 namespace AkkaKv.Proof.Fuzz;
 
-/// <summary>The fuzzer's seed inputs, in one folder per fuzz target: examples, and inputs that have failed in the past. The build copies them next to the program.</summary>
+/// <summary>
+/// The fuzzer's seed inputs, in one folder per fuzz target: examples, and inputs that have failed in the past. The build copies them next to the program.
+/// </summary>
 internal static class Corpus
 {
     /// <summary>Loads the seed inputs of one fuzz target, in a deterministic order.</summary>

@@ -3,7 +3,10 @@ using AkkaKv.Proof.Fuzz.Coverage;
 
 namespace AkkaKv.Proof.Fuzz;
 
-/// <summary>Runs each fuzz target in its own process. A crash, a hang or excessive memory use counts as a failure, just like one that the target reports itself. The failing input is saved to a file.</summary>
+/// <summary>
+/// Runs each fuzz target in its own process. A crash, a hang or excessive memory use counts as a failure, just like one that the target reports itself. The
+/// failing input is saved to a file.
+/// </summary>
 internal static class FuzzSupervisor
 {
     /// <summary>The exit code with which a fuzzing child process reports that it found a failure and saved the input itself.</summary>

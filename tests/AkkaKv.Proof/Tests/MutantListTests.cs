@@ -4,7 +4,9 @@ namespace AkkaKv.Proof.Tests;
 
 public sealed class MutantListTests
 {
-    /// <summary>The mutation lists in tests/AkkaKv.Proof/Mutations quote source lines. If this test fails because such a line has changed, update the list.</summary>
+    /// <summary>
+    /// The mutation lists in tests/AkkaKv.Proof/Mutations quote source lines. If this test fails because such a line has changed, update the list.
+    /// </summary>
     [Fact]
     public void Every_mutant_still_applies_to_the_sources()
     {

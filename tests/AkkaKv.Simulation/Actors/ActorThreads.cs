@@ -33,7 +33,9 @@ internal sealed class ActorThreads(ProcessLifetime life, SimulatedClock clock, S
         life.After(random.Between(0, random.Chance(StarvationChance) ? StarvationMaxUs : HopMaxUs), () => RunScheduled(entry));
     }
 
-    /// <summary>Usually runs the mailbox on the calling thread, as the real inline dispatcher does; otherwise schedules it on another simulated thread.</summary>
+    /// <summary>
+    /// Usually runs the mailbox on the calling thread, as the real inline dispatcher does; otherwise schedules it on another simulated thread.
+    /// </summary>
     public void Borrow(IRunnable mailbox, bool isKeyspace)
     {
         if (isKeyspace && _keyspaceHolds > 0)

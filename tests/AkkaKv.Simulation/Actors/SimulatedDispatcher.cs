@@ -32,7 +32,10 @@ public sealed class SimulatedDispatcherConfigurator : MessageDispatcherConfigura
             Throughput = MessagesPerRun;
         }
 
-        /// <summary>Dispatches actor termination messages in the order of actor names, to keep the simulation deterministic. Akka itself stops children and notifies watchers in hash code order, which differs from process to process.</summary>
+        /// <summary>
+        /// Dispatches actor termination messages in the order of actor names, to keep the simulation deterministic. Akka itself stops children and notifies
+        /// watchers in hash code order, which differs from process to process.
+        /// </summary>
         public override void SystemDispatch(ActorCell cell, SystemMessage message)
         {
             if (message is Terminate or DeathWatchNotification)

@@ -29,7 +29,10 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
     /// <summary>Creates a reference to an actor in another actor system.</summary>
     /// <param name="address">The address of the remote actor system.</param>
     /// <param name="path">The actor's path below <c>/user</c>.</param>
-    /// <param name="only">If set, messages are delivered only to this incarnation of the remote actor system, as replies to a sender are. If null, each message goes to whichever system has the address when it is sent.</param>
+    /// <param name="only">
+    /// If set, messages are delivered only to this incarnation of the remote actor system, as replies to a sender are. If null, each message goes to whichever
+    /// system has the address when it is sent.
+    /// </param>
     public IActorRef Remote(Address address, string path, SimulatedMember? only = null) =>
         _remotes.TryGetValue((address, path, only), out var known) ? known
         : _remotes[(address, path, only)] = new RemoteRef(
@@ -62,7 +65,10 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
             () => target.Remoting.Local(path).Tell(unpack(target), senderPath is null ? null : target.Remoting.Remote(self.SelfAddress, senderPath, self)));
     }
 
-    /// <summary>Delivers a remote message through a FIFO inbox. The inbox is needed to keep messages in order, because a paused simulated process handles its pending events in random order when it resumes.</summary>
+    /// <summary>
+    /// Delivers a remote message through a FIFO inbox. The inbox is needed to keep messages in order, because a paused simulated process handles its pending
+    /// events in random order when it resumes.
+    /// </summary>
     private void Receive(Action deliver)
     {
         _inbox.Enqueue(deliver);
@@ -137,7 +143,8 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
 
             while (_messages.TryPeek(out var next) && next.ArrivesUs <= nowUs)
             {
-                // While the link was broken, each connection timeout would have discarded the messages queued until then. Deliver only those queued after the last timeout.
+                // While the link was broken, each connection timeout would have discarded the messages queued until then. Deliver only those queued after the
+                // last timeout.
                 _messages.Dequeue();
                 if (target.IsAlive && (waitedUs < LinkTimeoutUs || nowUs - next.ArrivesUs < waitedUs % LinkTimeoutUs))
                 {

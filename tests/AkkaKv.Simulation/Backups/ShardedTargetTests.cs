@@ -10,7 +10,10 @@ namespace AkkaKv.Simulation.Backups;
 
 public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(output)
 {
-    /// <summary>Command sequences to replay, in which every command changes data, as in a replication stream. The placeholders @a and @b are replaced by hash tags, and @n by a fresh number.</summary>
+    /// <summary>
+    /// Command sequences to replay, in which every command changes data, as in a replication stream. The placeholders @a and @b are replaced by hash tags, and
+    /// @n by a fresh number.
+    /// </summary>
     private static readonly string[] Stories =
     [
         "INCR @a:n; APPEND @b:t @n; RPUSH @a:l @n x@n y@n; LMOVE @a:l @b:l LEFT RIGHT; RPUSH @b:l z; RPOPLPUSH @a:l @b:l; LMOVE @b:l @a:l RIGHT LEFT",
@@ -139,7 +142,10 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
         Replay(target, history, 0);
     }
 
-    /// <summary>Moves half of a shard's range of hash slots to another shard. The first half includes the marker key that the restore has written into the shard, so that key then moves too.</summary>
+    /// <summary>
+    /// Moves half of a shard's range of hash slots to another shard. The first half includes the marker key that the restore has written into the shard, so
+    /// that key then moves too.
+    /// </summary>
     private void MoveRange(SimulationRandom random)
     {
         if (World.Monitoring.Masters.ToArray() is not { Length: > 0 } masters)

@@ -144,7 +144,10 @@ internal sealed class ToolProcess<T> : ToolProcess
         return HasSucceeded ? _result! : throw new InvalidOperationException($"{this} has not finished its job.");
     }
 
-    /// <summary>Runs a backup tool's job and records its outcome. If the simulated process was killed while the job's code was running, the job may still finish; that outcome is ignored.</summary>
+    /// <summary>
+    /// Runs a backup tool's job and records its outcome. If the simulated process was killed while the job's code was running, the job may still finish; that
+    /// outcome is ignored.
+    /// </summary>
     private async Task RunAsync(Func<JobEventLoop, CancellationToken, Task<T>> job)
     {
         try

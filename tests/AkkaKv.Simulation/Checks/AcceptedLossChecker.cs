@@ -65,7 +65,10 @@ internal sealed class AcceptedLossChecker(ClusterSimulation world)
         }
     }
 
-    /// <summary>Finds the shard's most up-to-date node. Returns null if the shard could still recover without data loss, if one of its nodes does not answer, or if no node knows how recent its own data are.</summary>
+    /// <summary>
+    /// Finds the shard's most up-to-date node. Returns null if the shard could still recover without data loss, if one of its nodes does not answer, or if no
+    /// node knows how recent its own data are.
+    /// </summary>
     private Host? FindBest(List<Host> shard)
     {
         var infos = shard.Select(node => (Node: node, Info: world.Monitoring.InfoOf(node))).ToList();

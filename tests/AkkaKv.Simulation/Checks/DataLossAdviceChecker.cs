@@ -5,7 +5,11 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Checks the guidance that an operator gets when a shard is blocked until data loss is accepted. Some log must name SENTINEL ACCEPT-DATA-LOSS, and the master's description of its quorum members must be consistent. A sentinel that receives the command must log which node will be master before it accepts the loss.</summary>
+/// <summary>
+/// Checks the guidance that an operator gets when a shard is blocked until data loss is accepted. Some log must name SENTINEL ACCEPT-DATA-LOSS, and the
+/// master's description of its quorum members must be consistent. A sentinel that receives the command must log which node will be master before it accepts the
+/// loss.
+/// </summary>
 internal sealed partial class DataLossAdviceChecker
 {
     private const string Command = "SENTINEL ACCEPT-DATA-LOSS";
@@ -47,7 +51,10 @@ internal sealed partial class DataLossAdviceChecker
         }
     }
 
-    /// <summary>Checks that a master's problem report counts as connected every quorum member that it says may have lost writes. The master can only know of the loss from the connected member itself, and calling it absent would send the operator looking for a node that is running.</summary>
+    /// <summary>
+    /// Checks that a master's problem report counts as connected every quorum member that it says may have lost writes. The master can only know of the loss
+    /// from the connected member itself, and calling it absent would send the operator looking for a node that is running.
+    /// </summary>
     private void CheckCount(Host master, string problem)
     {
         if (Account().Match(problem) is { Success: true, Groups: var account }

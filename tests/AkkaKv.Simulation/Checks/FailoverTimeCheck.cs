@@ -6,7 +6,9 @@ namespace AkkaKv.Simulation.Checks;
 /// <summary>Checks that a dead master is replaced promptly when there is no other fault.</summary>
 internal static class FailoverTimeCheck
 {
-    /// <summary>The time allowed to replace a dead master: the 5 s stated in the manual, plus time for the simulation's monitoring to notice the new master.</summary>
+    /// <summary>
+    /// The time allowed to replace a dead master: the 5 s stated in the manual, plus time for the simulation's monitoring to notice the new master.
+    /// </summary>
     private const long ReplacementMaxMs = 6_000;
 
     /// <summary>Kills a master in a healthy cluster, checks that a replica replaces it in time, and then restarts the killed node.</summary>

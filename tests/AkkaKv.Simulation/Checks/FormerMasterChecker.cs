@@ -28,7 +28,10 @@ internal sealed class FormerMasterChecker
         world.Ended += checker.OnEnded;
     }
 
-    /// <summary>Connects to each master in advance. After a failover, the checker's query can then reach the old master before it learns that it was replaced, just as a client's request could.</summary>
+    /// <summary>
+    /// Connects to each master in advance. After a failover, the checker's query can then reach the old master before it learns that it was replaced, just as a
+    /// client's request could.
+    /// </summary>
     private void OnHeard(Host node, NodeInfo info)
     {
         if (info is not { IsMaster: true, Quorum: not null } || _links.GetValueOrDefault(node) is { IsOpen: true })

@@ -32,7 +32,8 @@ internal static class FrozenSentinelsCheck
 
         void OnLogged(Host sentinel, string line)
         {
-            // A promotion is an error only if all masters are still running and meant to stay, because an earlier action of the simulated operator may have stopped one meanwhile.
+            // A promotion is an error only if all masters are still running and meant to stay, because an earlier action of the simulated operator may have
+            // stopped one meanwhile.
             if (line.StartsWith("+promoted-slave", StringComparison.Ordinal)
                 && masters.TrueForAll(master => master.Host.IsWanted && master.Host.Process == master.Process))
             {

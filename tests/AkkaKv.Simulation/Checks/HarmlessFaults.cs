@@ -19,7 +19,9 @@ internal sealed class HarmlessFaults(IReadOnlyList<Fault> faults, bool isMasterS
     private static readonly string[] AtMaster = ["long-commands", "overload"];
     private static readonly string[] InBackground = ["stalled-fsyncs", "move-slots", "save", "rewrite"];
 
-    /// <summary>The names under which the simulator's <c>--with</c> option can select runs that inject these harmless faults (faults that must not cause a failover).</summary>
+    /// <summary>
+    /// The names under which the simulator's <c>--with</c> option can select runs that inject these harmless faults (faults that must not cause a failover).
+    /// </summary>
     public IEnumerable<string> Features => faults.Select(fault => $"harmless-{fault.Name}");
 
     /// <summary>Randomly picks a set of faults that the master must survive without a failover; null if this simulation is to inject none.</summary>

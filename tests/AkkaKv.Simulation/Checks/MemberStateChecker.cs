@@ -9,7 +9,10 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Checks that a quorum member reports its state truthfully. A member that reports no data loss must have every write that it confirmed, undamaged. A member may report its files as unreliable only if an injected fault has affected them.</summary>
+/// <summary>
+/// Checks that a quorum member reports its state truthfully. A member that reports no data loss must have every write that it confirmed, undamaged. A member
+/// may report its files as unreliable only if an injected fault has affected them.
+/// </summary>
 /// <remarks>
 /// A false state report causes lost writes or a stopped shard only if other nodes fail at the same time, which is rare. This checker therefore inspects the
 /// reports themselves, in logs and in network traffic.
@@ -91,7 +94,8 @@ internal sealed partial class MemberStateChecker
     {
         if (end.Port == Topology.DataPort)
         {
-            // Reset the replica's confirmed offset at a full resynchronisation, because the new master's snapshot may end at a lower offset than the replica had confirmed to the previous master.
+            // Reset the replica's confirmed offset at a full resynchronisation, because the new master's snapshot may end at a lower offset than the replica
+            // had confirmed to the previous master.
             if (bytes.TrimStart((byte)'\n').StartsWith("+FULLRESYNC"u8) && _byAddress.TryGetValue(end.Peer.Host, out var replica))
             {
                 replica.Confirmed = 0;
@@ -138,10 +142,16 @@ internal sealed partial class MemberStateChecker
     {
         public string Name => name;
 
-        /// <summary>The highest replication offset that the quorum member has confirmed to a master, or has reported as intact at startup, for the data set that it now holds.</summary>
+        /// <summary>
+        /// The highest replication offset that the quorum member has confirmed to a master, or has reported as intact at startup, for the data set that it now
+        /// holds.
+        /// </summary>
         public long Confirmed { get; set; }
 
-        /// <summary>The replication offset that the quorum member had confirmed before its last restart. The member's startup log line is checked against this value instead of the current one, because log lines arrive late.</summary>
+        /// <summary>
+        /// The replication offset that the quorum member had confirmed before its last restart. The member's startup log line is checked against this value
+        /// instead of the current one, because log lines arrive late.
+        /// </summary>
         public long ConfirmedBeforeStart { get; set; }
 
         /// <summary>Whether the member's last process recorded that its files are complete, and no fault has touched them since.</summary>

@@ -79,7 +79,9 @@ internal sealed class NodeShutdownChecker
         }
     }
 
-    /// <summary>Whether a given process is expected to answer a node that asks for permission to shut down. A sentinel that does not know the node's shard is not.</summary>
+    /// <summary>
+    /// Whether a given process is expected to answer a node that asks for permission to shut down. A sentinel that does not know the node's shard is not.
+    /// </summary>
     private bool IsWitness(Host node, Host other, SimulatedMember member) =>
         _announcements.GetValueOrDefault(other.Address)?.ClusterId == _announcements[node.Address].ClusterId
         && !(_world.Queue.NowMs - _departures.GetValueOrDefault(other)?.SeenAtMs < RememberedMs)
@@ -96,7 +98,8 @@ internal sealed class NodeShutdownChecker
 
         if (line.StartsWith("No sentinel answers", StringComparison.Ordinal))
         {
-            // The stopping node reports that no sentinel answers, so only the nodes of other shards still keep it from exiting. That is a violation if a sentinel was reachable all along.
+            // The stopping node reports that no sentinel answers, so only the nodes of other shards still keep it from exiting. That is a violation if a
+            // sentinel was reachable all along.
             if (departure.IsUndisturbed && departure.Witnesses.FirstOrDefault(witness => !witness.HasData) is { } sentinel)
             {
                 _world.Fail("departure", $"{node.Name} gets no answer from {sentinel.Name}, though it has reached it all the time");

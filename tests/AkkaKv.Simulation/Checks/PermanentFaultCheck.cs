@@ -5,7 +5,10 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Injects a permanent fault into one master of a healthy cluster, and checks that its shard commits writes again while the fault lasts. The shard's other nodes are a majority and can reach the sentinels, so it must. A check made only after all faults are repaired would not test this.</summary>
+/// <summary>
+/// Injects a permanent fault into one master of a healthy cluster, and checks that its shard commits writes again while the fault lasts. The shard's other
+/// nodes are a majority and can reach the sentinels, so it must. A check made only after all faults are repaired would not test this.
+/// </summary>
 internal sealed class PermanentFaultCheck(Fault fault)
 {
     private const double Chance = 0.3;
@@ -16,7 +19,9 @@ internal sealed class PermanentFaultCheck(Fault fault)
     /// </summary>
     private const long OutageMaxMs = 24_000;
 
-    /// <summary>How long the permanent fault may stay in place after the shard has recovered: long enough for the cluster membership to remove a node.</summary>
+    /// <summary>
+    /// How long the permanent fault may stay in place after the shard has recovered: long enough for the cluster membership to remove a node.
+    /// </summary>
     private const long LingerMs = 8_000;
 
     private static readonly string[] Names = ["isolate", "cut-from-peers", "cut-from-sentinels", "firewall", "pause", "suspend", "foreign-directory"];
@@ -54,7 +59,8 @@ internal sealed class PermanentFaultCheck(Fault fault)
         bool Commits(Host node) => world.Monitoring.InfoOf(node) is { IsMaster: true, IsAtWork: true } info && info.AskedAtMs >= sinceMs
             && long.TryParse(info["quorum_committed_offset"], out var offset) && !committed.TryAdd(node, offset) && offset > committed[node];
 
-        // Stop waiting for commits if a node has left the shard. That can happen because a shard without slots is dissolved after a while, or because an operator is still replacing a member.
+        // Stop waiting for commits if a node has left the shard. That can happen because a shard without slots is dissolved after a while, or because an
+        // operator is still replacing a member.
         bool HasLeft(Host node) => !node.IsWanted || world.Monitoring.InfoOf(node) is { Quorum: null };
         if (!world.RunUntil(() => shard.Exists(Commits) || shard.Exists(HasLeft), limitMs) && !OnlyMissesLeases(world, master))
         {
@@ -67,7 +73,10 @@ internal sealed class PermanentFaultCheck(Fault fault)
         scene.RepairAll();
     }
 
-    /// <summary>Whether the master's only problem is that the sentinels' lease messages do not reach its cluster port. The master still answers the sentinels and reports to them, so they cannot detect the problem, and no failover is guaranteed.</summary>
+    /// <summary>
+    /// Whether the master's only problem is that the sentinels' lease messages do not reach its cluster port. The master still answers the sentinels and
+    /// reports to them, so they cannot detect the problem, and no failover is guaranteed.
+    /// </summary>
     private static bool OnlyMissesLeases(ClusterSimulation world, Host master) => world.SentinelHosts.Any(sentinel =>
         world.Fabric.Check(sentinel.Address, master.Address, Topology.ClusterPort) != PacketFate.Open
         && world.Fabric.Check(master.Address, sentinel.Address, Topology.ClusterPort) == PacketFate.Open

@@ -7,7 +7,9 @@ using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Checks that a planned failover loses no acknowledged write, with or without a quorum, and that no node needs a full resynchronisation afterwards.</summary>
+/// <summary>
+/// Checks that a planned failover loses no acknowledged write, with or without a quorum, and that no node needs a full resynchronisation afterwards.
+/// </summary>
 internal sealed class PlannedFailoverCheck(ClusterSimulation world, ConvergenceChecker convergence)
 {
     private const string Key = "planned-failover";
@@ -18,7 +20,9 @@ internal sealed class PlannedFailoverCheck(ClusterSimulation world, ConvergenceC
     private long _acknowledged;
     private bool _hasStopped;
 
-    /// <summary>The check needs a single master, so that it knows which node has its key, and no all-keys eviction, so that the key cannot be evicted.</summary>
+    /// <summary>
+    /// The check needs a single master, so that it knows which node has its key, and no all-keys eviction, so that the key cannot be evicted.
+    /// </summary>
     public static bool Fits(ClusterOptions options) => options is { Layout: Layout.OneMaster, Eviction: not EvictionPolicy.AllKeysLru };
 
     /// <summary>Makes the master of a healthy cluster hand over while a client increments a counter there.</summary>
@@ -42,7 +46,8 @@ internal sealed class PlannedFailoverCheck(ClusterSimulation world, ConvergenceC
             return;
         }
 
-        // Watch the log to see whether a data node requested a full resynchronisation, because the counter of full resynchronisations also includes snapshots requested by a backup.
+        // Watch the log to see whether a data node requested a full resynchronisation, because the counter of full resynchronisations also includes snapshots
+        // requested by a backup.
         var hasNodeAsked = false;
         world.Logged += (_, line) => hasNodeAsked |= world.DataHosts.Any(
             node => line.StartsWith($"Full resync requested by replica {node.Address}:", StringComparison.Ordinal));

@@ -7,10 +7,16 @@ namespace AkkaKv.Simulation.Checks;
 /// <summary>Checks that further published messages to a node are dropped once 64 MB are in flight to it.</summary>
 internal sealed class PublishBacklogChecker(ClusterSimulation world)
 {
-    /// <summary>The most bytes that may be in flight to a node: the documented 64 MB limit plus the longest relayed pub/sub message. The margin also covers the other messages between nodes.</summary>
+    /// <summary>
+    /// The most bytes that may be in flight to a node: the documented 64 MB limit plus the longest relayed pub/sub message. The margin also covers the other
+    /// messages between nodes.
+    /// </summary>
     private const long BytesMax = (64 + 7) << 20;
 
-    /// <summary>For each node that publishes messages, the hosts that it has seen removed from the cluster. These are not checked: Akka drops the messages queued for a removed host, but the simulated transport may keep them.</summary>
+    /// <summary>
+    /// For each node that publishes messages, the hosts that it has seen removed from the cluster. These are not checked: Akka drops the messages queued for a
+    /// removed host, but the simulated transport may keep them.
+    /// </summary>
     private readonly Dictionary<SimulatedMember, HashSet<string>> _removed = [];
 
     public static void Watch(ClusterSimulation world) => world.Membership.Sent += new PublishBacklogChecker(world).OnSent;

@@ -22,7 +22,8 @@ internal sealed partial class RouterEpochChecker
     {
         _world = world;
 
-        // Track epochs only if the shards are declared in the configuration. A shard created by the sentinels may be dissolved, after which its epochs are no longer tracked.
+        // Track epochs only if the shards are declared in the configuration. A shard created by the sentinels may be dissolved, after which its epochs are no
+        // longer tracked.
         if (world.Options.Layout == Layout.DeclaredShards)
         {
             world.Logged += OnLogged;

@@ -21,7 +21,10 @@ internal sealed class SentinelChecker
 
     private SentinelChecker(ClusterSimulation world) => _world = world;
 
-    /// <summary>Whether each epoch must have only one leader and one master in this simulation. That does not hold after a majority of sentinels has lost its disks, if a shard can be recreated under a former name (both reset the epochs), or after a forced failover, which needs no majority.</summary>
+    /// <summary>
+    /// Whether each epoch must have only one leader and one master in this simulation. That does not hold after a majority of sentinels has lost its disks, if
+    /// a shard can be recreated under a former name (both reset the epochs), or after a forced failover, which needs no majority.
+    /// </summary>
     private bool AreEpochsUnique => RemembersThePast(_world) && !_world.Counts.ContainsKey("forced-failover") && _world.Options.Layout != Layout.FoundShards;
 
     /// <summary>Whether the sentinels still have their persisted history. False once a majority of them have lost their disks.</summary>

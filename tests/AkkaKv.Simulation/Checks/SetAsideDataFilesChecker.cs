@@ -16,7 +16,10 @@ internal sealed class SetAsideDataFilesChecker
 
     private SetAsideDataFilesChecker(ClusterSimulation world, Host node, long epoch) => (_world, _node, _process, _epoch) = (world, node, node.Process, epoch);
 
-    /// <summary>Starts checking that a quorum member keeps a copy of its files if its keys are overwritten. The check ends when the member enters an epoch after <paramref name="epoch"/>.</summary>
+    /// <summary>
+    /// Starts checking that a quorum member keeps a copy of its files if its keys are overwritten. The check ends when the member enters an epoch after
+    /// <paramref name="epoch"/>.
+    /// </summary>
     public static void Watch(ClusterSimulation world, Host node, long epoch)
     {
         var checker = new SetAsideDataFilesChecker(world, node, epoch);

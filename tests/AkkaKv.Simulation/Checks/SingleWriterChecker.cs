@@ -54,7 +54,10 @@ internal sealed class SingleWriterChecker
         }
     }
 
-    /// <summary>Checks that no other node of the shard certainly held the write lease from when this node's INFO was requested until now, because this node held it at some moment in that period. A paused node counts too, because it may resume at any moment.</summary>
+    /// <summary>
+    /// Checks that no other node of the shard certainly held the write lease from when this node's INFO was requested until now, because this node held it at
+    /// some moment in that period. A paused node counts too, because it may resume at any moment.
+    /// </summary>
     private void CheckLease(Host host, NodeInfo info)
     {
         var nowMs = _world.Queue.NowMs;
@@ -87,7 +90,9 @@ internal sealed class SingleWriterChecker
         _returnedAtMs[host] = _world.Queue.NowMs;
     }
 
-    /// <summary>Notes a live node whose port refused a connection. In a cluster without a write quorum, the sentinels assume that such a master is dead.</summary>
+    /// <summary>
+    /// Notes a live node whose port refused a connection. In a cluster without a write quorum, the sentinels assume that such a master is dead.
+    /// </summary>
     private void OnRefused(string address, int port)
     {
         if (!_world.Options.HasQuorum && port == Topology.DataPort

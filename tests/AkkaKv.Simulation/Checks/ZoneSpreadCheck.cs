@@ -3,7 +3,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Shuffles the data nodes' availability zones just before fault injection begins, and checks afterwards that the sentinels have spread each shard over the zones again.</summary>
+/// <summary>
+/// Shuffles the data nodes' availability zones just before fault injection begins, and checks afterwards that the sentinels have spread each shard over the
+/// zones again.
+/// </summary>
 internal sealed class ZoneSpreadCheck(ClusterSimulation world)
 {
     /// <summary>The prefix of the log lines that sentinels write when they move nodes to spread a shard over the availability zones.</summary>
@@ -72,7 +75,10 @@ internal sealed class ZoneSpreadCheck(ClusterSimulation world)
         return world.RunUntil(IsDone, RepairMaxMs) ? true : throw new InvariantViolation("zones", flaw);
     }
 
-    /// <summary>Describes a shard whose nodes could span more zones; null if there is none. Shards in this check have three members, so every additional zone is an improvement. Also null while a quorum member is gone, because the sentinels repair nothing then.</summary>
+    /// <summary>
+    /// Describes a shard whose nodes could span more zones; null if there is none. Shards in this check have three members, so every additional zone is an
+    /// improvement. Also null while a quorum member is gone, because the sentinels repair nothing then.
+    /// </summary>
     private string? FindFlaw()
     {
         var masters = world.Monitoring.Masters.ToList();

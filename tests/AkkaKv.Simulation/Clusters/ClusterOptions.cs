@@ -35,7 +35,10 @@ internal sealed record ClusterOptions
     /// <summary>Whether each sentinel shares a process with one of the first data nodes, instead of having its own host.</summary>
     public bool SentinelsShareHosts { get; init; }
 
-    /// <summary>The data nodes' zones, one letter per node; the string is repeated if there are more nodes. Sentinels are spread over the zones round-robin. If empty, no node has a zone.</summary>
+    /// <summary>
+    /// The data nodes' zones, one letter per node; the string is repeated if there are more nodes. Sentinels are spread over the zones round-robin. If empty,
+    /// no node has a zone.
+    /// </summary>
     public string Zones { get; init; } = "";
 
     public bool HasQuorum { get; init; } = true;
@@ -53,7 +56,9 @@ internal sealed record ClusterOptions
 
     public EvictionPolicy Eviction { get; init; }
 
-    /// <summary>Whether eviction picks the least recently modified keys (LRM) instead of the least recently used. The set of keys eligible for eviction is the same.</summary>
+    /// <summary>
+    /// Whether eviction picks the least recently modified keys (LRM) instead of the least recently used. The set of keys eligible for eviction is the same.
+    /// </summary>
     public bool EvictsByModification { get; init; }
 
     /// <summary>Further settings of the data nodes, as <c>path=value</c> below <c>akkakv</c>.</summary>
@@ -77,7 +82,10 @@ internal sealed record ClusterOptions
     /// <inheritdoc cref="Actors.SimulatedCluster.NeedsConvergence"/>
     public bool JoiningNeedsConvergence { get; init; }
 
-    /// <summary>Whether the simulated operator takes a backup before the last round of faults and restores it afterwards, provided that the documented restore procedure applies.</summary>
+    /// <summary>
+    /// Whether the simulated operator takes a backup before the last round of faults and restores it afterwards, provided that the documented restore procedure
+    /// applies.
+    /// </summary>
     public bool HasRestore { get; init; }
 
     /// <summary>Data nodes and sentinels require <see cref="Topology.Password"/>.</summary>

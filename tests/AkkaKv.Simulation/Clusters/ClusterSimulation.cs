@@ -161,7 +161,10 @@ internal sealed class ClusterSimulation : IDisposable
         return true;
     }
 
-    /// <summary>Records a violation that fails the simulation after the current event. Use it in code that the server calls, where a thrown exception would be caught by the server.</summary>
+    /// <summary>
+    /// Records a violation that fails the simulation after the current event. Use it in code that the server calls, where a thrown exception would be caught by
+    /// the server.
+    /// </summary>
     public void Fail(string checker, string problem) => _first._violation ??= new InvariantViolation(checker, problem);
 
     public void Count(string what) => Counts[what] = Counts.GetValueOrDefault(what) + 1;

@@ -10,7 +10,9 @@ internal sealed class Host
 {
     private const long RestartDelayMs = 1_000;
 
-    /// <summary>The number of simulated OS kernels that the hosts are spread over. With five, about half of the masters share a kernel with one of the three sentinels.</summary>
+    /// <summary>
+    /// The number of simulated OS kernels that the hosts are spread over. With five, about half of the masters share a kernel with one of the three sentinels.
+    /// </summary>
     private const int Kernels = 5;
 
     private readonly ClusterSimulation _world;

@@ -138,7 +138,8 @@ internal sealed class HostProcess : INodeProcessEnvironment
             return;
         }
 
-        // Fail the simulation if a process stops without being told to. The service manager's restart would hide that bug, and a node without persistence would come back empty.
+        // Fail the simulation if a process stops without being told to. The service manager's restart would hide that bug, and a node without persistence would
+        // come back empty.
         if (exit is ProcessExit.Stopped or ProcessExit.DataLost && !WasSignalled)
         {
             _world.Fail("exit", $"{_host.Name} has stopped, though nobody told it to");
@@ -170,7 +171,10 @@ internal sealed class HostProcess : INodeProcessEnvironment
 
     private void OnActorLog(LogEvent logged) => Log(logged.Message?.ToString() ?? "", logged.Cause);
 
-    /// <summary>Records a log line of the simulated node. A logged exception fails the simulation unless it was injected, because the server logs exceptions only for its own bugs.</summary>
+    /// <summary>
+    /// Records a log line of the simulated node. A logged exception fails the simulation unless it was injected, because the server logs exceptions only for
+    /// its own bugs.
+    /// </summary>
     private void Log(string text, Exception? defect)
     {
         if (Life.IsOver)

@@ -76,7 +76,9 @@ internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) :
         _firstDirtyByte = None;
     }
 
-    /// <summary>Simulates a power cut for this file: a random part of its unsynced changes reaches the disk, and the rest is lost with the page cache.</summary>
+    /// <summary>
+    /// Simulates a power cut for this file: a random part of its unsynced changes reaches the disk, and the rest is lost with the page cache.
+    /// </summary>
     public void CutPower(SimulationRandom random)
     {
         if (_dirtySectors.Count > 0 || _cutAt != None || _durable.Count != Length)

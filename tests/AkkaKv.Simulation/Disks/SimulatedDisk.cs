@@ -77,14 +77,21 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
         BootId = NewBootId(random);
     }
 
-    /// <summary>Schedules a call to <paramref name="crash"/> during a later disk call. <paramref name="operations"/> counts down the disk calls of the kind <paramref name="point"/>: 1 means the next one, and 0 crashes at once. The disk call itself still returns normally. <see cref="Unmount"/> cancels the crash.</summary>
+    /// <summary>
+    /// Schedules a call to <paramref name="crash"/> during a later disk call. <paramref name="operations"/> counts down the disk calls of the kind
+    /// <paramref name="point"/>: 1 means the next one, and 0 crashes at once. The disk call itself still returns normally. <see cref="Unmount"/> cancels the
+    /// crash.
+    /// </summary>
     public void CrashAfter(int operations, Action crash, CrashPoint point = CrashPoint.AfterCall)
     {
         (_operationsBeforeCrash, _crash, _crashPoint) = (operations, crash, point);
         CrashIfDue();
     }
 
-    /// <summary>Picks a non-empty file whose path passes the filter, fsyncs it, and flips one of its bits. Returns the path and the byte offset, or null if there is no such file.</summary>
+    /// <summary>
+    /// Picks a non-empty file whose path passes the filter, fsyncs it, and flips one of its bits. Returns the path and the byte offset, or null if there is no
+    /// such file.
+    /// </summary>
     public (string Path, long Offset)? FlipBit(Func<string, bool> filter)
     {
         var files = _tree.WalkFiles().Where(found => found.File.Length > 0 && filter(found.Path)).ToArray();

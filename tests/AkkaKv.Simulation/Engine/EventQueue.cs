@@ -1,6 +1,8 @@
 namespace AkkaKv.Simulation.Engine;
 
-/// <summary>The simulation's virtual clock and its queue of future events. Events due in the same microsecond run in the order in which they were scheduled.</summary>
+/// <summary>
+/// The simulation's virtual clock and its queue of future events. Events due in the same microsecond run in the order in which they were scheduled.
+/// </summary>
 internal sealed class EventQueue
 {
     private const int EventsPerInstantMax = 200_000;

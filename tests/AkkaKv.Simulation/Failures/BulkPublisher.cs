@@ -4,7 +4,10 @@ using AkkaKv.Simulation.Workloads;
 namespace AkkaKv.Simulation.Failures;
 
 /// <summary>A client publishes large messages as fast as a node accepts them, mostly while another node is slow or cut off.</summary>
-/// <remarks>The publisher connects to a replica, which relays each message to every data node. It avoids the master, which would also put the messages into the replication stream.</remarks>
+/// <remarks>
+/// The publisher connects to a replica, which relays each message to every data node. It avoids the master, which would also put the messages into the
+/// replication stream.
+/// </remarks>
 internal sealed class BulkPublisher(FaultContext scene, ClientLink link)
 {
     public static readonly Fault[] All =

@@ -34,7 +34,10 @@ internal static class CorrelatedFaults
         return host.HasData && CauseAt(others.Where(other => other != survivor).Prepend(host), scene, "wipe");
     }
 
-    /// <summary>Kills two or more sentinels for longer than any request timeout. It usually picks the first in the list, because they are the first to act. It may also stop a data node at about the same time.</summary>
+    /// <summary>
+    /// Kills two or more sentinels for longer than any request timeout. It usually picks the first in the list, because they are the first to act. It may also
+    /// stop a data node at about the same time.
+    /// </summary>
     private static bool StopSentinels(FaultContext scene, Host host)
     {
         var random = scene.Random;
@@ -49,7 +52,10 @@ internal static class CorrelatedFaults
         return true;
     }
 
-    /// <summary>Simulates a redeployment of the cluster. The processes stop one after another, so the data nodes end up with different data. The sentinels have no persistent volumes, and restart with empty disks.</summary>
+    /// <summary>
+    /// Simulates a redeployment of the cluster. The processes stop one after another, so the data nodes end up with different data. The sentinels have no
+    /// persistent volumes, and restart with empty disks.
+    /// </summary>
     private static bool Redeploy(FaultContext scene)
     {
         var (world, random) = (scene.World, scene.Random);
@@ -57,7 +63,8 @@ internal static class CorrelatedFaults
         var early = world.DataHosts.GroupBy(node => node.Plan.Shard).Select(shard => random.Chance(0.7) ? shard.First() : scene.Pick(shard)).ToList();
         foreach (var host in world.Hosts.Where(host => !host.HasSentinel && !(host.HasRouter && spareRouters)))
         {
-            // Kill only one node per shard early (usually the shard's first node), so that the remaining majority keeps accepting writes which that node misses.
+            // Kill only one node per shard early (usually the shard's first node), so that the remaining majority keeps accepting writes which that node
+            // misses.
             var leftMs = early.Contains(host) ? spreadMs : random.Between(0, spreadMs / 20);
             scene.Later(spreadMs - leftMs, () => scene.Lasting(leftMs, leftMs + (early.Contains(host) ? 1 : DowntimeMaxMs), () => scene.Cause("kill", host)));
         }

@@ -56,7 +56,10 @@ internal sealed class DataLossBudget
         return true;
     }
 
-    /// <summary>Returns whether the simulation may wipe the disks of a majority of the sentinels now. If so, only one data node at a time may lose data from then on: if a majority of a shard lost its data too, the cluster would look newly created, which AkkaKv does not promise to survive.</summary>
+    /// <summary>
+    /// Returns whether the simulation may wipe the disks of a majority of the sentinels now. If so, only one data node at a time may lose data from then on: if
+    /// a majority of a shard lost its data too, the cluster would look newly created, which AkkaKv does not promise to survive.
+    /// </summary>
     public bool TryLoseSentinelMajority()
     {
         if (MayNeedOperator || _suspectUntilMs.Count > 0 || !_world.Options.HasQuorum)
@@ -71,7 +74,10 @@ internal sealed class DataLossBudget
     /// <summary>Whether a sentinel may lose its disk now. Only one may, until the cluster has settled again.</summary>
     public bool TryLoseSentinel(Host sentinel) => (_forgetfulSentinel ??= sentinel) == sentinel;
 
-    /// <summary>Records that data nodes are being removed permanently. The sentinels can allow for the data lost so far, but not for data that an ongoing fault will still destroy, so recovery may then need an operator.</summary>
+    /// <summary>
+    /// Records that data nodes are being removed permanently. The sentinels can allow for the data lost so far, but not for data that an ongoing fault will
+    /// still destroy, so recovery may then need an operator.
+    /// </summary>
     public void NoteRemoval() => MayNeedOperator |= _suspectUntilMs.Any(suspect => suspect.Value > _world.Queue.NowMs && LacksMember(suspect.Key));
 
     /// <summary>Records that the cluster has recovered, with an operator's help if it needed any.</summary>
@@ -85,11 +91,17 @@ internal sealed class DataLossBudget
         _suspectUntilMs.Keys.Any(other => other != node && other.Plan.Shard == node.Plan.Shard) || LacksMember(node) || AwaitsMember(node)
             || IsLending(MembersAround(node));
 
-    /// <summary>Whether a shard is one node short because the sentinels are moving replicas to spread each shard across zones. The shard then needs all its remaining members.</summary>
+    /// <summary>
+    /// Whether a shard is one node short because the sentinels are moving replicas to spread each shard across zones. The shard then needs all its remaining
+    /// members.
+    /// </summary>
     private bool IsLending(IReadOnlyList<string> members) =>
         _world.Options is { Layout: Layout.FoundShards, Zones.Length: > 0 } && members.Count == _world.Options.NodesPerShard - 1;
 
-    /// <summary>In a shard whose nodes are listed in the configuration, whether one of the other nodes has never been admitted to the quorum. Like a node that has lost its files, such a node does not count towards the majority.</summary>
+    /// <summary>
+    /// In a shard whose nodes are listed in the configuration, whether one of the other nodes has never been admitted to the quorum. Like a node that has lost
+    /// its files, such a node does not count towards the majority.
+    /// </summary>
     private bool AwaitsMember(Host node) =>
         _world.Options.Layout == Layout.DeclaredShards
             && _world.DataHosts.Any(other => other != node && other.Plan.Shard == node.Plan.Shard && !_admitted.Contains(other));
@@ -114,7 +126,10 @@ internal sealed class DataLossBudget
         _suspectUntilMs[node] = Math.Max(_suspectUntilMs.GetValueOrDefault(node), _world.Queue.NowMs + durationMs);
     }
 
-    /// <summary>Records a possible data loss if the process that ended had no append-only file. That includes a node that has not yet written its new base file after a full resynchronisation.</summary>
+    /// <summary>
+    /// Records a possible data loss if the process that ended had no append-only file. That includes a node that has not yet written its new base file after a
+    /// full resynchronisation.
+    /// </summary>
     private void OnEnded(Host host)
     {
         if (!host.HasData || !_world.Options.HasQuorum)

@@ -56,7 +56,8 @@ internal sealed class DiskFaultSequence(FaultContext scene, Host victim, Queue<s
             return;
         }
 
-        // Decide whether the next fault starts while the current one is active, or only after the host has recovered. The host should work for a while before the crash that ends the sequence.
+        // Decide whether the next fault starts while the current one is active, or only after the host has recovered. The host should work for a while before
+        // the crash that ends the sequence.
         var isTrouble = Troubles.Contains(name);
         var overlaps = steps.TryPeek(out var next) && (isTrouble || (Troubles.Contains(next) && scene.Random.Chance(0.7)));
         var gapMs = overlaps ? scene.Random.Between(0, 500) : 0;
@@ -95,7 +96,9 @@ internal sealed class DiskFaultSequence(FaultContext scene, Host victim, Queue<s
         }
     });
 
-    /// <summary>Ends the fault sequence. The disk is repaired after a random delay, so the crashed host may restart either before or after the repair.</summary>
+    /// <summary>
+    /// Ends the fault sequence. The disk is repaired after a random delay, so the crashed host may restart either before or after the repair.
+    /// </summary>
     private void End()
     {
         scene.Later(scene.Random.Between(0, scene.Random.Pick(10, 1_000)), _repairDisk!);

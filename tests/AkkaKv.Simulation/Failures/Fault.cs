@@ -13,6 +13,9 @@ internal sealed record Fault(string Name, Func<FaultContext, Host, bool> Happen)
     /// <summary>The minimum probability that an eligible simulation includes this fault.</summary>
     public double ChanceMin { get; init; }
 
-    /// <summary>Whether the fault is active for a whole simulation round, from its start until all faults are repaired, instead of being injected at random in a burst of faults.</summary>
+    /// <summary>
+    /// Whether the fault is active for a whole simulation round, from its start until all faults are repaired, instead of being injected at random in a burst
+    /// of faults.
+    /// </summary>
     public bool LastsAllRound { get; init; }
 }

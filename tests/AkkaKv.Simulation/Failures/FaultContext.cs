@@ -22,7 +22,9 @@ internal sealed class FaultContext(ClusterSimulation world, SimulationRandom ran
     /// <summary>Draws a fault's duration. Short durations are as likely as long ones, on a logarithmic scale.</summary>
     public long DrawDurationMs() => Math.Min(_duration.AddedMs + random.Between(1, durationMaxMs >> random.Pick(0, 0, 0, 2, 5)), _duration.MaxMs);
 
-    /// <summary>Runs an action that injects faults, and keeps their durations between the given bounds. Returns an action that repairs those faults early.</summary>
+    /// <summary>
+    /// Runs an action that injects faults, and keeps their durations between the given bounds. Returns an action that repairs those faults early.
+    /// </summary>
     public Action Lasting(long minMs, long maxMs, Action cause)
     {
         var (before, outer) = (_repairs.ToList(), _duration);

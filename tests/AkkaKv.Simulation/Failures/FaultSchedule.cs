@@ -106,7 +106,10 @@ internal sealed class FaultSchedule
         PlanBurst(round);
     });
 
-    /// <summary>Injects a burst of faults in quick succession, at one host and mostly at hosts related to it. In half of the bursts, every fault lasts at least until the last one is injected.</summary>
+    /// <summary>
+    /// Injects a burst of faults in quick succession, at one host and mostly at hosts related to it. In half of the bursts, every fault lasts at least until
+    /// the last one is injected.
+    /// </summary>
     private void Burst(Host focus)
     {
         List<long> delaysMs = [0];

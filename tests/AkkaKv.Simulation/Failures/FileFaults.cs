@@ -30,12 +30,16 @@ internal static class FileFaults
 
         scene.World.Trace.Note(host.Name, $"has a flipped bit in {path} at offset {offset}");
 
-        // Do not count the file as damaged if the flipped bit may be in an annotation of the append-only file (a line that starts with #), because the data may then be unchanged.
+        // Do not count the file as damaged if the flipped bit may be in an annotation of the append-only file (a line that starts with #), because the data may
+        // then be unchanged.
         var before = host.Disk.Mount().ReadAllBytes(path).AsSpan(0, (int)offset);
         return before[(before.LastIndexOf((byte)'\n') + 1)..] is [] or [(byte)'#', ..] ? null : path;
     });
 
-    /// <summary>Overwrites the end of a node's append-only file with zeros. After a reboot, such zeros would look like an interrupted write. The fault therefore applies only to a node that has served since its last reboot, and the zeros are gone after the next reboot.</summary>
+    /// <summary>
+    /// Overwrites the end of a node's append-only file with zeros. After a reboot, such zeros would look like an interrupted write. The fault therefore applies
+    /// only to a node that has served since its last reboot, and the zeros are gone after the next reboot.
+    /// </summary>
     private static bool ZeroEnd(FaultContext scene, Host host) => IsSound(scene, host) && Damage(scene, host, () =>
     {
         var path = host.Disk.ZeroEnd(path => IsDataFile(path) && path.EndsWith(".incr.aof", StringComparison.Ordinal), scene.Random.Pick(16, 512, 4_096));
@@ -76,7 +80,9 @@ internal static class FileFaults
         return disk.FileExists(manifest) ? [.. AofManifest.Parse(disk.ReadAllBytes(manifest)).Loaded.Select(file => $"{directory}/{file.Name}")] : [];
     }
 
-    /// <summary>Simulates restoring a node's disk from an older volume snapshot, after which the operator deletes <c>quorum.json</c> as the manual instructs.</summary>
+    /// <summary>
+    /// Simulates restoring a node's disk from an older volume snapshot, after which the operator deletes <c>quorum.json</c> as the manual instructs.
+    /// </summary>
     private static bool GoBackToCopy(FaultContext scene, Host host)
     {
         if (!host.HasData || host.HasSentinel)

@@ -10,12 +10,15 @@ internal static class LoadFaults
     [
         new("long-commands", RunLongCommands),
 
-        // Inject overload only when down-after-milliseconds is short. The fault's pauses grow with that setting, and longer ones would take too much simulated time.
+        // Inject overload only when down-after-milliseconds is short. The fault's pauses grow with that setting, and longer ones would take too much simulated
+        // time.
         new("overload", Overload) { Fits = options => options.DownAfterMs <= 1_000 },
         new("stalled-fsyncs", (scene, _) => StallFsyncs(scene)) { Fits = options => !options.SentinelsShareHosts },
     ];
 
-    /// <summary>A simulated long command uses up its run time in timer ticks of this length, so that it makes no progress while its process is paused.</summary>
+    /// <summary>
+    /// A simulated long command uses up its run time in timer ticks of this length, so that it makes no progress while its process is paused.
+    /// </summary>
     private const long StepMs = 20;
 
     private const double PauseGrowth = 1.1;

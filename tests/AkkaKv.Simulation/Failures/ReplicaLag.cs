@@ -10,7 +10,10 @@ internal static class ReplicaLag
 {
     public static readonly Fault[] All = [new("fall-behind", FallBehind)];
 
-    /// <summary>The size of the value that pushes a replica's offset out of the replication backlog. It must be this large because the backlog is trimmed only in blocks of 64 KB.</summary>
+    /// <summary>
+    /// The size of the value that pushes a replica's offset out of the replication backlog. It must be this large because the backlog is trimmed only in blocks
+    /// of 64 KB.
+    /// </summary>
     private const int BulkLength = 150_000;
 
     private const int KeyTriesMax = 16;

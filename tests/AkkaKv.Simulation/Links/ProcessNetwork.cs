@@ -62,7 +62,10 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
 
     public void IsOwnHost(string other, Action<bool> done) => workers.Run(() => done(other == host));
 
-    /// <summary>Simulates deferring an action until the socket thread finishes its current poll. The action runs after a short delay, as the real thread may handle other socket events first.</summary>
+    /// <summary>
+    /// Simulates deferring an action until the socket thread finishes its current poll. The action runs after a short delay, as the real thread may handle
+    /// other socket events first.
+    /// </summary>
     public bool TryAtEndOfRound(Action action)
     {
         if (life.IsInSocketEvent)

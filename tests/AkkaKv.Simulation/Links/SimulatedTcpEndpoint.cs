@@ -130,7 +130,9 @@ internal sealed class SimulatedTcpEndpoint
         PlanProbe();
     }
 
-    /// <summary>Simulates a power loss on this end's machine. The peer notices only through TCP keepalive, or by sending something after the machine has restarted.</summary>
+    /// <summary>
+    /// Simulates a power loss on this end's machine. The peer notices only through TCP keepalive, or by sending something after the machine has restarted.
+    /// </summary>
     public void Vanish()
     {
         _sent.Clear();
@@ -161,7 +163,10 @@ internal sealed class SimulatedTcpEndpoint
     /// <summary>Delays everything that this end of the TCP connection sends, for a while.</summary>
     public void Stall(long durationUs) => _stalledUntilUs = _fabric.Queue.NowUs + durationUs;
 
-    /// <summary>Simulates TCP keepalive towards a peer whose machine lost power. If the machine is reachable again, it answers the first probe with a reset; otherwise the connection is reset after one more keepalive period.</summary>
+    /// <summary>
+    /// Simulates TCP keepalive towards a peer whose machine lost power. If the machine is reachable again, it answers the first probe with a reset; otherwise
+    /// the connection is reset after one more keepalive period.
+    /// </summary>
     private void PlanProbe()
     {
         if (_keepaliveUs > 0 && Peer._hasVanished && !IsClosed)

@@ -24,7 +24,10 @@ internal sealed class BulkWriter(FaultContext scene, WatchedMove move, ClientLin
     /// <summary>The most large writes in one simulation, because each costs milliseconds of real time.</summary>
     private const int WritesMax = 200;
 
-    /// <summary>The pause between large writes. It limits the data written between two timer ticks of the slot move's source to what <see cref="MoveMemoryChecker"/> tolerates.</summary>
+    /// <summary>
+    /// The pause between large writes. It limits the data written between two timer ticks of the slot move's source to what <see cref="MoveMemoryChecker"/>
+    /// tolerates.
+    /// </summary>
     private const long PauseMs = 20;
 
     private const long TimeoutMs = 2_000;

@@ -4,7 +4,10 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>Checks that, without quorum replication, a slot move transfers ownership only after a replica of the target master has the keys, unless all those replicas are down. The simulation's data checks cannot detect a violation, because they tolerate any data loss when there is no quorum.</summary>
+/// <summary>
+/// Checks that, without quorum replication, a slot move transfers ownership only after a replica of the target master has the keys, unless all those replicas
+/// are down. The simulation's data checks cannot detect a violation, because they tolerate any data loss when there is no quorum.
+/// </summary>
 internal sealed class HandoverChecker
 {
     private readonly ClusterSimulation _world;
@@ -38,7 +41,8 @@ internal sealed class HandoverChecker
 
         if (move.State == WatchedMove.Connecting)
         {
-            // The slot move is still connecting, so it has copied no keys yet. An offset read from the target before this status was requested therefore predates the copy.
+            // The slot move is still connecting, so it has copied no keys yet. An offset read from the target before this status was requested therefore
+            // predates the copy.
             if (progress.LastRead is { } read && read.AtMs < move.AskedAtMs)
             {
                 progress.OffsetBeforeCopy = read.Offset;
@@ -81,7 +85,9 @@ internal sealed class HandoverChecker
         /// <summary>The hosts of the slot move's target shard, each with the process that it was running when the move began.</summary>
         public List<(Host Host, HostProcess? Process)> Shard => shard;
 
-        /// <summary>Whether this slot move is exempt from the check, because its target master has changed or the source considers all of the target's replicas down.</summary>
+        /// <summary>
+        /// Whether this slot move is exempt from the check, because its target master has changed or the source considers all of the target's replicas down.
+        /// </summary>
         public bool IsExempt { get; set; }
 
         public (long Offset, long AtMs)? LastRead { get; set; }

@@ -52,7 +52,8 @@ internal sealed class MetadataChecker
         {
             Look(target, key, atTarget => Look(move.Source, key, atSource =>
             {
-                // Keep the observations only if the source shard still serves the key, which proves that the target shard was inspected before the slot changed owner.
+                // Keep the observations only if the source shard still serves the key, which proves that the target shard was inspected before the slot changed
+                // owner.
                 if (atSource.Idle is { IsError: false, IsNull: false } && atTarget.Info.IsMaster)
                 {
                     _before[move] = new StateBeforeMove(key, atSource, target, atTarget.Info["master_replid"]);

@@ -3,10 +3,15 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>Checks the documented guarantees of slot moves: every move ends, an impossible move fails at once, and no move is interrupted without a cause.</summary>
+/// <summary>
+/// Checks the documented guarantees of slot moves: every move ends, an impossible move fails at once, and no move is interrupted without a cause.
+/// </summary>
 internal sealed class MoveChecker
 {
-    /// <summary>The time within which a slot move must end. It covers the documented timeout of 30 s without progress, and another 30 s for an attempt that starts just before that timeout.</summary>
+    /// <summary>
+    /// The time within which a slot move must end. It covers the documented timeout of 30 s without progress, and another 30 s for an attempt that starts just
+    /// before that timeout.
+    /// </summary>
     private const long EndMaxMs = 70_000;
 
     private static readonly string[] LastingErrors = ["says: OOM", "says: NOPERM", "says: MISCONF"];
@@ -32,7 +37,10 @@ internal sealed class MoveChecker
     /// <summary>Records that a resharding tool got OK for a move that had not begun to copy.</summary>
     public void NoteAcceptedUnchecked(string moveId) => _acceptedUnchecked.Add(moveId);
 
-    /// <summary>Registers a fault's repair to run only after the current slot moves have ended. Used for faults that affect only slot moves, which an operator would notice only when a move fails.</summary>
+    /// <summary>
+    /// Registers a fault's repair to run only after the current slot moves have ended. Used for faults that affect only slot moves, which an operator would
+    /// notice only when a move fails.
+    /// </summary>
     public void RepairAfterMoves(Action repair) => _repairs.Add(repair);
 
     /// <summary>Runs until the moves that are under way have ended, however they end.</summary>

@@ -4,7 +4,10 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>Faults that target slot moves. A move of a few keys takes only milliseconds, so randomly timed faults would miss it. These faults slow a move down, or are triggered when it enters a given state.</summary>
+/// <summary>
+/// Faults that target slot moves. A move of a few keys takes only milliseconds, so randomly timed faults would miss it. These faults slow a move down, or are
+/// triggered when it enters a given state.
+/// </summary>
 internal static class MoveFaults
 {
     public static readonly Fault[] All =
@@ -51,7 +54,10 @@ internal static class MoveFaults
         }
     }
 
-    /// <summary>Each time a slot move enters a new state, injects a fault with the probability given for that state. Ends when the simulation repairs all faults. The callback gets the move and its target node.</summary>
+    /// <summary>
+    /// Each time a slot move enters a new state, injects a fault with the probability given for that state. Ends when the simulation repairs all faults. The
+    /// callback gets the move and its target node.
+    /// </summary>
     public static bool DuringMoves(FaultContext scene, Func<string, double> chanceOf, Action<FaultContext, WatchedMove, Host> strike)
     {
         scene.World.Moves.Entered += OnEntered;
@@ -87,7 +93,10 @@ internal static class MoveFaults
         _ => 0,
     };
 
-    /// <summary>Cuts one of the three network paths that a slot move needs: from the target to its replicas, from the source to the target, or from the source to the sentinels. The cut is usually shorter than a failover takes.</summary>
+    /// <summary>
+    /// Cuts one of the three network paths that a slot move needs: from the target to its replicas, from the source to the target, or from the source to the
+    /// sentinels. The cut is usually shorter than a failover takes.
+    /// </summary>
     private static void Cut(FaultContext scene, WatchedMove move, Host target)
     {
         var world = scene.World;

@@ -40,7 +40,10 @@ internal sealed class MoveMemoryChecker(ClusterSimulation world)
             && Number("used_memory") - Number("mem_not_counted_for_evict") >= limit;
     }
 
-    /// <summary>Checks that a slot move buffers no more than its limit, which depends on <c>maxmemory</c>. Injected faults only ever set <c>maxmemory</c> to a few megabytes, which gives the minimum limit.</summary>
+    /// <summary>
+    /// Checks that a slot move buffers no more than its limit, which depends on <c>maxmemory</c>. Injected faults only ever set <c>maxmemory</c> to a few
+    /// megabytes, which gives the minimum limit.
+    /// </summary>
     private void CheckBuffer(WatchedMove move)
     {
         var memoryBytes = world.Options.MaxMemoryBytes > 0 ? world.Options.MaxMemoryBytes : SimulatedProcessFacts.MachineMemoryBytes;
@@ -51,7 +54,10 @@ internal sealed class MoveMemoryChecker(ClusterSimulation world)
         }
     }
 
-    /// <summary>Fails the simulation if a slot move copies keys to a target that reported full memory. Only keys that have existed from the start count, because the moved slots may otherwise have been empty when the source checked the target's free memory.</summary>
+    /// <summary>
+    /// Fails the simulation if a slot move copies keys to a target that reported full memory. Only keys that have existed from the start count, because the
+    /// moved slots may otherwise have been empty when the source checked the target's free memory.
+    /// </summary>
     private void OnSent(SimulatedTcpEndpoint end, ReadOnlySpan<byte> bytes)
     {
         if (end.Port == Topology.DataPort)

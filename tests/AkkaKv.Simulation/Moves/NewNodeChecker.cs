@@ -19,7 +19,10 @@ internal sealed class NewNodeChecker
     private readonly HashSet<Host> _unstarted;
     private int _ends;
 
-    /// <summary>The total count of data node exits at the time when the test's ACL user was last seen on every data node. If a node has exited since, the user may have been lost.</summary>
+    /// <summary>
+    /// The total count of data node exits at the time when the test's ACL user was last seen on every data node. If a node has exited since, the user may have
+    /// been lost.
+    /// </summary>
     private int? _endsWhenEverywhere;
 
     private NewNodeChecker(ClusterSimulation world) =>
@@ -83,7 +86,10 @@ internal sealed class NewNodeChecker
         }
     }
 
-    /// <summary>Checks that a new master does not serve PUBLISH, a command that needs no slots, before it has the test's ACL user. Replicas are not checked, because after a while a replica assumes that replication has brought it all settings.</summary>
+    /// <summary>
+    /// Checks that a new master does not serve PUBLISH, a command that needs no slots, before it has the test's ACL user. Replicas are not checked, because
+    /// after a while a replica assumes that replication has brought it all settings.
+    /// </summary>
     private void Probe(Host node, ClientLink link, int ends, int probesLeft) =>
         link.Send([["ROLE"], ["PUBLISH", "news", "hello"], ["ACL", "GETUSER", User]], TimeoutMs, (replies, _) =>
     {

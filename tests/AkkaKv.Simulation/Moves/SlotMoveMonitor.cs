@@ -4,7 +4,10 @@ using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>Tracks each slot move by polling its source node, once that node has logged the move's start. Fault injectors use the tracked state to time their faults, and checkers use it to verify the moves.</summary>
+/// <summary>
+/// Tracks each slot move by polling its source node, once that node has logged the move's start. Fault injectors use the tracked state to time their faults,
+/// and checkers use it to verify the moves.
+/// </summary>
 internal sealed class SlotMoveMonitor
 {
     private const long PeriodMinMs = 25;
@@ -93,7 +96,8 @@ internal sealed class SlotMoveMonitor
         var byId = reports.Reverse().Select(report => (Id: Field(report, "name").Text, Report: report)).ToList();
         _active.RemoveAll(move => move.Source == source && !byId.Exists(listed => listed.Id == move.Id));
 
-        // Stop if the source node's process changes: a fault triggered by one slot move's status may kill the source, which then no longer knows its other moves.
+        // Stop if the source node's process changes: a fault triggered by one slot move's status may kill the source, which then no longer knows its other
+        // moves.
         var process = source.Process;
         foreach (var (id, report) in byId.TakeWhile(_ => source.Process == process))
         {

@@ -95,7 +95,8 @@ internal static class SlotMoveOperations
         {
             link.Close();
 
-            // A slot move in the connecting state has copied no keys yet only if its <c>message</c> field is empty. A move that is reconnecting after copying keys has a message.
+            // A slot move in the connecting state has copied no keys yet only if its <c>message</c> field is empty. A move that is reconnecting after copying
+            // keys has a message.
             if (replies is [{ IsError: false }, { IsError: false }, { Items: [var newest, ..] }]
                 && SlotMoveMonitor.Field(newest, "slot_ranges").Text == $"{slot}-{slot}"
                 && SlotMoveMonitor.Field(newest, "state").Text == WatchedMove.Connecting && SlotMoveMonitor.Field(newest, "message").Text == "")

@@ -6,7 +6,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>Checks that a shard logs it when it loads a backup with keys of slots that it no longer owns, as happens if the backup predates a slot move. Such keys must not be dropped silently.</summary>
+/// <summary>
+/// Checks that a shard logs it when it loads a backup with keys of slots that it no longer owns, as happens if the backup predates a slot move. Such keys must
+/// not be dropped silently.
+/// </summary>
 internal static partial class StrayKeyChecker
 {
     private const long AnswerMaxMs = 6_000;
@@ -52,7 +55,10 @@ internal static partial class StrayKeyChecker
             : [];
     }
 
-    /// <summary>Matches the names of the workload's keys that never expire during a simulation. The names are too short to be compressed, so they can be found in an RDB file's raw bytes.</summary>
+    /// <summary>
+    /// Matches the names of the workload's keys that never expire during a simulation. The names are too short to be compressed, so they can be found in an RDB
+    /// file's raw bytes.
+    /// </summary>
     [GeneratedRegex(@"\{w\d+\}\d:(string|list|hash)")]
     private static partial Regex LastingKey();
 }

@@ -17,7 +17,9 @@ internal sealed class WatchedMove(string id, Host source, IReadOnlyList<SlotRang
     /// <summary>The master of the slot move's target shard; null if the source does not name a node that the simulation knows.</summary>
     public Host? Target { get; set; }
 
-    /// <summary>Whether the slot move's source master lists a replica of the target shard that is not down. Kept up to date only in clusters without write quorums.</summary>
+    /// <summary>
+    /// Whether the slot move's source master lists a replica of the target shard that is not down. Kept up to date only in clusters without write quorums.
+    /// </summary>
     public bool HasTargetReplica { get; set; }
 
     public string State { get; set; } = "";

@@ -7,7 +7,10 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Operators;
 
-/// <summary>Truncates a damaged incremental AOF file at the offset that the node reports, as the manual tells operators to. Without <c>appendfsync always</c>, a power cut can leave unwritten disk blocks before the end of the file. A node cannot tell such a gap from corruption, and exits unless its shard uses a quorum.</summary>
+/// <summary>
+/// Truncates a damaged incremental AOF file at the offset that the node reports, as the manual tells operators to. Without <c>appendfsync always</c>, a power
+/// cut can leave unwritten disk blocks before the end of the file. A node cannot tell such a gap from corruption, and exits unless its shard uses a quorum.
+/// </summary>
 internal static partial class AofIncrementRepair
 {
     /// <summary>Repairs the nodes of a simulated cluster without a quorum. Returns whether any needed it.</summary>

@@ -22,7 +22,10 @@ internal sealed class BackupRestore
     /// <summary>The bytes of the backed-up RDB file.</summary>
     public byte[] File => _backup;
 
-    /// <summary>Whether the manual restore procedure, which stops a shard's nodes with SIGTERM, works for a cluster. The cluster needs a quorum, sentinels on separate hosts so that they keep running, and shards that the sentinels do not assign, since SIGTERM would then move the slots away.</summary>
+    /// <summary>
+    /// Whether the manual restore procedure, which stops a shard's nodes with SIGTERM, works for a cluster. The cluster needs a quorum, sentinels on separate
+    /// hosts so that they keep running, and shards that the sentinels do not assign, since SIGTERM would then move the slots away.
+    /// </summary>
     public static bool Fits(ClusterOptions options) => options is { HasQuorum: true, SentinelsShareHosts: false, Layout: not Layout.FoundShards };
 
     /// <summary>Runs SAVE on a random master and copies its RDB file. Returns null if the save fails.</summary>
@@ -37,7 +40,10 @@ internal sealed class BackupRestore
             : null;
     }
 
-    /// <summary>Simulates an operator's mistake: restoring a backup on only one node of a shard with a quorum, without deleting that node's <c>quorum.json</c>. The shard must keep its current data and not roll back to the backup.</summary>
+    /// <summary>
+    /// Simulates an operator's mistake: restoring a backup on only one node of a shard with a quorum, without deleting that node's <c>quorum.json</c>. The
+    /// shard must keep its current data and not roll back to the backup.
+    /// </summary>
     public static bool RestoreOneNode(FaultContext scene, Host node)
     {
         const int StopTriesMax = 30;
@@ -64,7 +70,10 @@ internal sealed class BackupRestore
         return true;
     }
 
-    /// <summary>A node that kept running while it could not write <c>quorum.json</c> may, after a crash, mistake its own data files for a restored backup. This simulates the operator, who then deletes <c>quorum.json</c> as the node's log asks.</summary>
+    /// <summary>
+    /// A node that kept running while it could not write <c>quorum.json</c> may, after a crash, mistake its own data files for a restored backup. This
+    /// simulates the operator, who then deletes <c>quorum.json</c> as the node's log asks.
+    /// </summary>
     public static void WatchStaleRecords(ClusterSimulation world)
     {
         HashSet<Host> stale = [];
@@ -115,7 +124,10 @@ internal sealed class BackupRestore
         DeleteRecordWhenAsked(scene.World, node);
     });
 
-    /// <summary>Simulates the operator deleting a node's <c>quorum.json</c> when the node refuses to start with restored files and asks for that. The node then fetches the shard's data.</summary>
+    /// <summary>
+    /// Simulates the operator deleting a node's <c>quorum.json</c> when the node refuses to start with restored files and asks for that. The node then fetches
+    /// the shard's data.
+    /// </summary>
     private static void DeleteRecordWhenAsked(ClusterSimulation world, Host node) => world.Queue.AfterMs(LookEveryMs, () =>
     {
         if (node.Process is null && node.StartError.Contains($"delete {PathOf(node, "quorum.json")}", StringComparison.Ordinal))

@@ -28,7 +28,10 @@ internal sealed class ForeignDirectoryFault
     private ForeignDirectoryFault(ClusterSimulation world, Host node, string ownId, string foreignId) =>
         (_world, _node, _ownId, _foreignId) = (world, node, ownId, foreignId);
 
-    /// <summary>Changes the cluster id stored in a stopped node's directory from <paramref name="from"/> to <paramref name="to"/>. Returns false if the stored id is not <paramref name="from"/>.</summary>
+    /// <summary>
+    /// Changes the cluster id stored in a stopped node's directory from <paramref name="from"/> to <paramref name="to"/>. Returns false if the stored id is not
+    /// <paramref name="from"/>.
+    /// </summary>
     public static bool ChangeId(Host host, string from, string to)
     {
         if (ReadRecord(host) is not { } record || record.ClusterId != from)
@@ -76,7 +79,10 @@ internal sealed class ForeignDirectoryFault
         _node.Kill();
     }
 
-    /// <summary>Sets the cluster id in a starting node's directory: the foreign id during the fault, and the node's own id afterwards. It keeps doing so after the fault, because the disk may still be rolled back to a copy with the foreign id.</summary>
+    /// <summary>
+    /// Sets the cluster id in a starting node's directory: the foreign id during the fault, and the node's own id afterwards. It keeps doing so after the
+    /// fault, because the disk may still be rolled back to a copy with the foreign id.
+    /// </summary>
     private void OnStarting(Host host)
     {
         var (from, to) = _isOver ? (_foreignId, _ownId) : (_ownId, _foreignId);
@@ -86,7 +92,10 @@ internal sealed class ForeignDirectoryFault
         }
     }
 
-    /// <summary>End the fault when a sentinel's process ends. Sentinels that restart with empty disks adopt the cluster id of the data nodes that they hear from, and must not hear only the node with the foreign id.</summary>
+    /// <summary>
+    /// End the fault when a sentinel's process ends. Sentinels that restart with empty disks adopt the cluster id of the data nodes that they hear from, and
+    /// must not hear only the node with the foreign id.
+    /// </summary>
     private void OnEnded(Host host)
     {
         if (host.HasSentinel)

@@ -24,7 +24,8 @@ internal sealed class LossRecovery(ClusterSimulation world, ConvergenceChecker c
         var endMs = world.Queue.NowMs + timeoutMs;
         do
         {
-            // A node with damaged files exits at every start until it learns that another quorum member has all the data. Repair its files if possible, and otherwise wipe the node.
+            // A node with damaged files exits at every start until it learns that another quorum member has all the data. Repair its files if possible, and
+            // otherwise wipe the node.
             foreach (var node in world.DataHosts.Where(node => node is { IsServing: false, FailedStarts: > 2 }))
             {
                 if (!AofIncrementRepair.TryTruncate(world, node))
@@ -48,7 +49,10 @@ internal sealed class LossRecovery(ClusterSimulation world, ConvergenceChecker c
         return missing;
     }
 
-    /// <summary>Empties a data node's directory. A sentinel in the same process keeps its state file, because if a majority of sentinels forgot their votes, they could elect two leaders in one epoch.</summary>
+    /// <summary>
+    /// Empties a data node's directory. A sentinel in the same process keeps its state file, because if a majority of sentinels forgot their votes, they could
+    /// elect two leaders in one epoch.
+    /// </summary>
     private void Empty(Host node)
     {
         node.Kill();
@@ -83,7 +87,10 @@ internal sealed class LossRecovery(ClusterSimulation world, ConvergenceChecker c
         });
     }
 
-    /// <summary>Restarts the removed data nodes with empty disks if a removed shard lacks the spare nodes to be recreated. Its former nodes may have been stopped permanently.</summary>
+    /// <summary>
+    /// Restarts the removed data nodes with empty disks if a removed shard lacks the spare nodes to be recreated. Its former nodes may have been stopped
+    /// permanently.
+    /// </summary>
     private void StartNewNodes()
     {
         if (!_hasRemovedShard || !world.Monitoring.UnservedShards.Any() || world.DataHosts.Count(world.Monitoring.IsSpare) >= world.Options.NodesPerShard)
@@ -94,7 +101,10 @@ internal sealed class LossRecovery(ClusterSimulation world, ConvergenceChecker c
         world.Hosts.Where(IsRemoved).ToList().ForEach(StartEmpty);
     }
 
-    /// <summary>If a shard has no majority because members were stopped permanently, starts empty nodes at their addresses. All running data nodes are checked, because the shard's last node may be one that is waiting to leave it.</summary>
+    /// <summary>
+    /// If a shard has no majority because members were stopped permanently, starts empty nodes at their addresses. All running data nodes are checked, because
+    /// the shard's last node may be one that is waiting to leave it.
+    /// </summary>
     private void ReplaceMissingMembers()
     {
         foreach (var quorum in world.Hosts.Where(host => host is { HasData: true, Process: not null }).Select(node => world.Monitoring.InfoOf(node)?.Quorum)

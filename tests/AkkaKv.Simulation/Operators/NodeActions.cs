@@ -44,7 +44,10 @@ internal static class NodeActions
         return true;
     }
 
-    /// <summary>Replaces a quorum member as the manual describes: start the new node with the new member list, give that list to the master, and write it into the other members' configuration files.</summary>
+    /// <summary>
+    /// Replaces a quorum member as the manual describes: start the new node with the new member list, give that list to the master, and write it into the other
+    /// members' configuration files.
+    /// </summary>
     private static bool ReplaceMember(FaultContext scene, Host host)
     {
         var world = scene.World;

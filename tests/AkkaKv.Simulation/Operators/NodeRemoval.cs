@@ -42,7 +42,10 @@ internal sealed class NodeRemoval
         }
     }
 
-    /// <summary>After a shard is removed, the remaining shards may lack the memory for all keys. If a slot move fails for that reason, the simulated operator turns <c>maxmemory</c> off.</summary>
+    /// <summary>
+    /// After a shard is removed, the remaining shards may lack the memory for all keys. If a slot move fails for that reason, the simulated operator turns
+    /// <c>maxmemory</c> off.
+    /// </summary>
     private void OnMoveChanged(WatchedMove move)
     {
         if (_world.Options.MaxMemoryBytes == 0 || !move.Message.Contains("move fewer slots", StringComparison.Ordinal)

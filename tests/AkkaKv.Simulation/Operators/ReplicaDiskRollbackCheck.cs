@@ -14,13 +14,18 @@ internal sealed partial class ReplicaDiskRollbackCheck(ClusterSimulation world, 
 {
     private const long ReturnMaxMs = 20_000;
 
-    /// <summary>How long the replica stays down. It gives the other quorum members time to receive the writes that only the master and that replica had.</summary>
+    /// <summary>
+    /// How long the replica stays down. It gives the other quorum members time to receive the writes that only the master and that replica had.
+    /// </summary>
     private const long DowntimeMs = 2_000;
 
     private long? _vouchedOffset;
     private bool _isWarned;
 
-    /// <summary>Rolls one replica back to an older copy of its disk and checks the outcome. Call it on a healthy cluster; it runs the simulation until the replica has caught up.</summary>
+    /// <summary>
+    /// Rolls one replica back to an older copy of its disk and checks the outcome. Call it on a healthy cluster; it runs the simulation until the replica has
+    /// caught up.
+    /// </summary>
     public static void Check(FaultContext scene)
     {
         var world = scene.World;

@@ -36,7 +36,10 @@ internal sealed class SeedFeatureFilter(string text)
         return unseen.FirstOrDefault();
     }
 
-    /// <summary>Returns the first seed that matches the feature filter, starting at the given seed. Returns null if a bounded search finds none, which suggests that the filter's terms contradict each other.</summary>
+    /// <summary>
+    /// Returns the first seed that matches the feature filter, starting at the given seed. Returns null if a bounded search finds none, which suggests that the
+    /// filter's terms contradict each other.
+    /// </summary>
     public ulong? Next(ulong from)
     {
         for (var seed = from; seed - from < SkippedMax; seed++)

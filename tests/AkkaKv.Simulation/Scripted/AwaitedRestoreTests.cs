@@ -3,7 +3,10 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Tests the sentinel setting <c>awaits-restore</c>, which the Helm chart uses to tell a new cluster, still to be restored from a backup, from one whose keys were deleted.</summary>
+/// <summary>
+/// Tests the sentinel setting <c>awaits-restore</c>, which the Helm chart uses to tell a new cluster, still to be restored from a backup, from one whose keys
+/// were deleted.
+/// </summary>
 public sealed class AwaitedRestoreTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     private const string AwaitsRestore = "sentinel.awaits-restore=on";

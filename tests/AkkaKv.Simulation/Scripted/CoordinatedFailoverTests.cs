@@ -13,7 +13,8 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
         Start(new());
         var link = Connect(Router);
 
-        // Run a script first, so that the test covers the handover notice: the router can keep a scripting client's connection only if it is told about the planned failover.
+        // Run a script first, so that the test covers the handover notice: the router can keep a scripting client's connection only if it is told about the
+        // planned failover.
         Assert.Equal("1", Ask(link, "EVAL", "return 1", "0"));
         var client = new CountingClient(World.Queue, link, "counter");
 

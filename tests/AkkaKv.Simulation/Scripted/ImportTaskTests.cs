@@ -4,7 +4,9 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Tests CLUSTER MIGRATION IMPORT, which starts a slot move from the target shard. The key <c>hello</c> is in hash slot 866, which the first shard owns.</summary>
+/// <summary>
+/// Tests CLUSTER MIGRATION IMPORT, which starts a slot move from the target shard. The key <c>hello</c> is in hash slot 866, which the first shard owns.
+/// </summary>
 public sealed class ImportTaskTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     private static readonly ClusterOptions TwoNodes = new() { Layout = Layout.DeclaredShards, Shards = 2, NodesPerShard = 1, HasQuorum = false };

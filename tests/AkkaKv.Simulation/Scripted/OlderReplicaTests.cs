@@ -64,7 +64,8 @@ public sealed class OlderReplicaTests(ITestOutputHelper output) : ScriptedTest(o
         using var refused = Synchronize(master, "9.0.0", earlier);
         Assert.Matches("-NOMASTERLINK .*too-new", Receive(refused));
 
-        // A replica running the older version is refused even if it is fully caught up. The master sees the same situation when such a replica has started from data files written by this release.
+        // A replica running the older version is refused even if it is fully caught up. The master sees the same situation when such a replica has started from
+        // data files written by this release.
         var offset = long.Parse(Info(master, "replication", "master_repl_offset")) + 1;
         using var level = Synchronize(master, "9.0.0", earlier, Info(master, "replication", "master_replid"), offset);
         Assert.Matches("-NOMASTERLINK .*too-new", Receive(level));

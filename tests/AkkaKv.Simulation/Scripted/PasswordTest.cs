@@ -18,7 +18,10 @@ public abstract class PasswordTest(ITestOutputHelper output) : ScriptedTest(outp
     private protected void Configure(string password, params string[] dataSettings) =>
         Configure($"password={password}", dataSettings, [$"sentinel.password={password}"]);
 
-    /// <summary>Like <c>Configure</c>, but the processes read the password from <see cref="PasswordFile"/>. Also adds a user named "app" whose password is in the same file.</summary>
+    /// <summary>
+    /// Like <c>Configure</c>, but the processes read the password from <see cref="PasswordFile"/>. Also adds a user named "app" whose password is in the same
+    /// file.
+    /// </summary>
     private protected void ConfigureFile(params string[] settings)
     {
         Configure(

@@ -3,7 +3,10 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Tests a shard whose only node restarts and so loses the settings made through the router, such as ACL users. The key <c>hello</c> is in the first shard, and <c>key</c> in the second.</summary>
+/// <summary>
+/// Tests a shard whose only node restarts and so loses the settings made through the router, such as ACL users. The key <c>hello</c> is in the first shard, and
+/// <c>key</c> in the second.
+/// </summary>
 public sealed class RestartedShardTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     private static readonly ClusterOptions TwoNodes = new() { Layout = Layout.DeclaredShards, Shards = 2, NodesPerShard = 1, HasQuorum = false };

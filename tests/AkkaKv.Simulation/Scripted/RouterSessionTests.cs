@@ -5,7 +5,10 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Runs the differential tests' random client sessions through a router while the cluster keeps changing. <c>DIFFERENTIAL_SESSIONS</c> sets the number of sessions and <c>DIFFERENTIAL_FIRST_SESSION</c> the first session's seed; the same two values reproduce a run.</summary>
+/// <summary>
+/// Runs the differential tests' random client sessions through a router while the cluster keeps changing. <c>DIFFERENTIAL_SESSIONS</c> sets the number of
+/// sessions and <c>DIFFERENTIAL_FIRST_SESSION</c> the first session's seed; the same two values reproduce a run.
+/// </summary>
 public sealed class RouterSessionTests(ITestOutputHelper output) : SessionTest(output)
 {
     private const int SessionsDefault = 12;

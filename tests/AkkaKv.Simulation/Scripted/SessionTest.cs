@@ -36,7 +36,10 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
 
     private readonly ITestOutputHelper _output = output;
 
-    /// <summary>Runs client sessions one after the other against the router and a single node, and compares the replies. Meanwhile the cluster suffers the disturbances that <c>begin</c> starts.</summary>
+    /// <summary>
+    /// Runs client sessions one after the other against the router and a single node, and compares the replies. Meanwhile the cluster suffers the disturbances
+    /// that <c>begin</c> starts.
+    /// </summary>
     private protected void Compare(ClusterOptions cluster, ClusterDisturbance disturbance, Action<ClusterDisturbances> begin, IEnumerable<int> seeds,
         Func<int, SessionOptions, List<SessionStep>> draw)
     {
@@ -66,7 +69,8 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
                 continue;
             }
 
-            // Shrink the failing session only if a replay fails again. A difference in replies that depends on the timing of a fault does not recur, so its trace is reported instead.
+            // Shrink the failing session only if a replay fails again. A difference in replies that depends on the timing of a fault does not recur, so its
+            // trace is reported instead.
             var trace = string.Join(
                 '\n', World.Trace.Lines.Skip(linesBefore).TakeWhile(line => !line.EndsWith(SessionEnd, StringComparison.Ordinal)).TakeLast(TraceLinesShown));
             bool FailsAgain(List<SessionStep> steps) =>

@@ -39,7 +39,9 @@ internal sealed class ClusterDisturbances(ClusterSimulation world)
 
     public void HandOver() => WithMaster(master => world.Cli.Order(master, ["FAILOVER"]));
 
-    /// <summary>Alternates between draining all hash slots from a master (CLUSTER LEAVE ON) and letting that master receive slots again (CLUSTER LEAVE OFF).</summary>
+    /// <summary>
+    /// Alternates between draining all hash slots from a master (CLUSTER LEAVE ON) and letting that master receive slots again (CLUSTER LEAVE OFF).
+    /// </summary>
     public void DrainOrRefill()
     {
         if (_drained is { } drained)

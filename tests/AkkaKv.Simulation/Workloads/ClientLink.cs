@@ -25,7 +25,10 @@ internal sealed class ClientLink(IClientNetwork network, EventQueue queue, strin
     /// <summary>Sends one command. <paramref name="done"/> is called once, never from inside this call, with the reply or with null if none arrived.</summary>
     public void Call(string[] command, long timeoutMs, Action<RespValue?> done) => Send([command], timeoutMs, (replies, _) => done(replies[0]));
 
-    /// <summary>Sends a pipeline of commands. <paramref name="done"/> receives each command's reply (null if none arrived), and a flag that is false if the server cannot have received any of the commands.</summary>
+    /// <summary>
+    /// Sends a pipeline of commands. <paramref name="done"/> receives each command's reply (null if none arrived), and a flag that is false if the server
+    /// cannot have received any of the commands.
+    /// </summary>
     public void Send(IReadOnlyList<string[]> commands, long timeoutMs, Action<RespValue?[], bool> done)
     {
         var bytes = new ArrayBufferWriter<byte>();

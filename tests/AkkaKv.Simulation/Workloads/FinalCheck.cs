@@ -52,7 +52,8 @@ internal sealed class FinalCheck(WorkloadContext context, SimulationRandom rando
             return;
         }
 
-        // A mismatch between DBSIZE and SCAN may be harmless: eviction and delayed writes also change the key count, and during a slot move the shards are not counted at the same instant.
+        // A mismatch between DBSIZE and SCAN may be harmless: eviction and delayed writes also change the key count, and during a slot move the shards are not
+        // counted at the same instant.
         var hasRemovedKeys = after.Result.Integer == listed.Count && size > listed.Count && context.Target.Eviction == EvictionPolicy.NoEviction;
         if (attempt == CountAttemptsMax || (hasRemovedKeys && context.Target.KeepsAcknowledgedWrites))
         {

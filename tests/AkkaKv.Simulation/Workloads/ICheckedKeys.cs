@@ -11,6 +11,8 @@ internal interface ICheckedKeys
     /// <summary>Checks one of <see cref="FinalReads"/> that was executed after all clients had stopped.</summary>
     void CheckFinal(RequestResult answer);
 
-    /// <summary>Whether it is correct for a SCAN, run after the workload's final reads, to list the key or to omit it, as <paramref name="isListed"/> says.</summary>
+    /// <summary>
+    /// Whether it is correct for a SCAN, run after the workload's final reads, to list the key or to omit it, as <paramref name="isListed"/> says.
+    /// </summary>
     bool AllowsScan(string key, bool isListed) => true;
 }

@@ -14,7 +14,10 @@ internal static class ReplyClassifier
         ["TRYAGAIN ", "READONLY ", "NOREPLICAS ", "LOADING ", "MISCONF ", "CLUSTERDOWN ", "MASTERDOWN ", "OOM ", "BUSY ", "EXECABORT ", "UNBLOCKED force ",
             "NOSCRIPT ", NoFunction];
 
-    /// <summary>Classifies a request's outcome from the replies to its commands. An error that is not a known refusal or unknown-outcome error is treated as the command's result, so that the workload's checker reports it.</summary>
+    /// <summary>
+    /// Classifies a request's outcome from the replies to its commands. An error that is not a known refusal or unknown-outcome error is treated as the
+    /// command's result, so that the workload's checker reports it.
+    /// </summary>
     public static RequestOutcome Judge(Request request, RespValue?[] replies, bool isDirect)
     {
         var last = replies[^1];
@@ -47,7 +50,9 @@ internal static class ReplyClassifier
 
     public static bool IsError(RespValue? reply, string prefix) => reply is { IsError: true } && reply.Text.StartsWith(prefix, StringComparison.Ordinal);
 
-    /// <summary>Compares two replies to a command, ignoring what may differ between nodes: the order of set members and hash fields, and XPENDING's idle times.</summary>
+    /// <summary>
+    /// Compares two replies to a command, ignoring what may differ between nodes: the order of set members and hash fields, and XPENDING's idle times.
+    /// </summary>
     public static bool AreSame(string command, RespValue left, RespValue right) => command switch
     {
         _ when left.Kind != right.Kind || left.Items.Count != right.Items.Count => false,

@@ -7,7 +7,9 @@ internal sealed record Request(string[][] Commands, bool IsWrite)
 
     public string Name => Commands[^1][0];
 
-    /// <summary>Whether this is a transaction whose WATCH was sent in an earlier request. Such a transaction must use the same connection as its WATCH.</summary>
+    /// <summary>
+    /// Whether this is a transaction whose WATCH was sent in an earlier request. Such a transaction must use the same connection as its WATCH.
+    /// </summary>
     public bool FollowsWatch { get; init; }
 
     public static Request Read(params string[] command) => new([command], IsWrite: false);

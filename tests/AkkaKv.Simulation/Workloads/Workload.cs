@@ -5,7 +5,10 @@ using AkkaKv.Simulation.Workloads.Search;
 
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>The simulated clients and the checkers of their replies. When a guarantee is broken, the simulation event that detects it throws an <see cref="InvariantViolation"/>.</summary>
+/// <summary>
+/// The simulated clients and the checkers of their replies. When a guarantee is broken, the simulation event that detects it throws an
+/// <see cref="InvariantViolation"/>.
+/// </summary>
 internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, IClientNetwork network, EventQueue queue, SimulationRandom random, Trace trace)
     : IDisposable
 {
@@ -69,10 +72,15 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     /// <summary>Whether the key is one that the simulated clients write only once, and that is never deleted and never expires.</summary>
     public bool IsCold(string key) => _coldKeys.Contains(key);
 
-    /// <summary>Tells the checkers that an operator has accepted data loss or restored a backup. Until <see cref="EndLoss"/>, keys may revert to any earlier state or disappear.</summary>
+    /// <summary>
+    /// Tells the checkers that an operator has accepted data loss or restored a backup. Until <see cref="EndLoss"/>, keys may revert to any earlier state or
+    /// disappear.
+    /// </summary>
     public void AllowLoss() => _context.AllowLoss();
 
-    /// <summary>Tells the checkers that data loss is no longer allowed. For each group of keys, the state that the next request finds becomes the expected state.</summary>
+    /// <summary>
+    /// Tells the checkers that data loss is no longer allowed. For each group of keys, the state that the next request finds becomes the expected state.
+    /// </summary>
     public void EndLoss() => _context.EndLoss();
 
     /// <inheritdoc cref="WorkloadContext.MayHaveLostSince"/>
@@ -81,7 +89,10 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     /// <summary>Clients finish the requests that they have begun, and begin no others.</summary>
     public void Stop() => _context.IsStopped = true;
 
-    /// <summary>Stops the simulated clients, waits until their requests have timed out and keys with short TTLs have expired (allowing twice the clock skew), then checks all keys through a router. The check retries forever, so the caller must set a time limit.</summary>
+    /// <summary>
+    /// Stops the simulated clients, waits until their requests have timed out and keys with short TTLs have expired (allowing twice the clock skew), then
+    /// checks all keys through a router. The check retries forever, so the caller must set a time limit.
+    /// </summary>
     public void Verify(Action done)
     {
         Stop();
@@ -122,7 +133,8 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
                 new MultiKeyClient(_context, _reference, chance).Start(pauseMs);
                 break;
             case WorkloadKind.KeyExpiry or WorkloadKind.FieldExpiry:
-                // Run several clients that keep sessions in expiring keys or fields, so that a slot move is likely to hit a live session. The last client never renews its sessions, so they all expire.
+                // Run several clients that keep sessions in expiring keys or fields, so that a slot move is likely to hit a live session. The last client never
+                // renews its sessions, so they all expire.
                 for (var index = 0; index < 4; index++)
                 {
                     new SessionClient(_context, chance, isField: kind == WorkloadKind.FieldExpiry) { Renews = index < 3 }.Start(chance.Pick(150, 300, 500));

@@ -10,7 +10,10 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
 
     private const long DayMs = 24 * 3600 * 1000;
 
-    /// <summary>How long a request may still be executed after its client has given up on it: a router may queue it for up to 5 s, and a connection may stall for another 5 s.</summary>
+    /// <summary>
+    /// How long a request may still be executed after its client has given up on it: a router may queue it for up to 5 s, and a connection may stall for
+    /// another 5 s.
+    /// </summary>
     private const long LateMaxMs = 10_000;
 
     private long _lossAllowedUntilMs = -1;

@@ -22,7 +22,10 @@ internal enum WorkloadKind
     Cache,
     ColdKeys,
 
-    /// <summary>A workload with one client that writes each key once, and one that subscribes to the keyspace events of these keys. It sets <c>notify-keyspace-events</c>.</summary>
+    /// <summary>
+    /// A workload with one client that writes each key once, and one that subscribes to the keyspace events of these keys. It sets
+    /// <c>notify-keyspace-events</c>.
+    /// </summary>
     KeyspaceEvents,
     MultiKey,
     KeyExpiry,
@@ -64,7 +67,9 @@ internal sealed record WorkloadOptions
     /// <summary>The module types in the workload. Each adds one client, whose requests come on top of <see cref="RequestsPerSecond"/>.</summary>
     public IReadOnlyList<ModuleKind> ModuleKinds { get; init; } = [];
 
-    /// <summary>Whether the workload has extra clients that write indexed documents, search them, and create and drop search indexes. These clients require database 0.</summary>
+    /// <summary>
+    /// Whether the workload has extra clients that write indexed documents, search them, and create and drop search indexes. These clients require database 0.
+    /// </summary>
     public bool HasSearch { get; init; }
 
     /// <summary>The approximate total rate of all clients while the cluster answers.</summary>
@@ -82,7 +87,10 @@ internal sealed record WorkloadOptions
     /// <summary>The database that all clients select.</summary>
     public int Database { get; init; }
 
-    /// <summary>About how many bytes the <see cref="WorkloadKind.Cache"/> workload writes in a minute. Eviction happens only if maxmemory leaves less free memory than this.</summary>
+    /// <summary>
+    /// About how many bytes the <see cref="WorkloadKind.Cache"/> workload writes in a minute. Eviction happens only if maxmemory leaves less free memory than
+    /// this.
+    /// </summary>
     public int CacheBytes { get; init; } = 3 << 20;
 
     /// <summary>Clients also use commands of Redis 8.8 and Valkey 9.1.</summary>

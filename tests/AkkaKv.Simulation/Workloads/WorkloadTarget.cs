@@ -28,7 +28,10 @@ internal sealed record WorkloadTarget
 
     public EvictionPolicy Eviction { get; init; }
 
-    /// <summary>Whether the cluster guarantees that no acknowledged write is lost and no read is stale, as it does with a quorum. If false, a key may revert to an earlier state.</summary>
+    /// <summary>
+    /// Whether the cluster guarantees that no acknowledged write is lost and no read is stale, as it does with a quorum. If false, a key may revert to an
+    /// earlier state.
+    /// </summary>
     public required bool KeepsAcknowledgedWrites { get; init; }
 
     public bool MayEvict(bool hasExpiry) =>

@@ -5,7 +5,10 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>Tests that a newly started node serves no clients until it has fetched the cluster's ACL users and settings. In these tests, shard "a" owns all hash slots and shard "b" is new.</summary>
+/// <summary>
+/// Tests that a newly started node serves no clients until it has fetched the cluster's ACL users and settings. In these tests, shard "a" owns all hash slots
+/// and shard "b" is new.
+/// </summary>
 public sealed class ClusterSettingsWaitTests : IDisposable
 {
     private const string Loading = "(error) LOADING";

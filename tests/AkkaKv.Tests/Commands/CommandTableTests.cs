@@ -55,7 +55,8 @@ public sealed class CommandTableTests
             int needed = Math.Abs(row.Arity) - (row.Parent is null ? 1 : 2);
             IReadOnlyList<CommandArgument> arguments = row.Arguments;
 
-            // These commands need not describe their arguments. As in Redis, COMMAND GETKEYS and GETKEYSANDFLAGS take another command, and DEBUG is deliberately undocumented.
+            // These commands need not describe their arguments. As in Redis, COMMAND GETKEYS and GETKEYSANDFLAGS take another command, and DEBUG is
+            // deliberately undocumented.
             bool isOpen = row.FullName is "debug" or "command|getkeys" or "command|getkeysandflags";
             Assert.True(arguments.Count > 0 || needed == 0 || row.Subcommands.Count > 0 || isOpen, row.FullName + " describes no arguments");
             Assert.True(arguments.Count(argument => !argument.IsOptional) <= needed || row.Arity < 0, row.FullName);

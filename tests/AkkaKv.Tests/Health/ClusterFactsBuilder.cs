@@ -59,7 +59,9 @@ internal sealed class ClusterFactsBuilder
 
     public ClusterFactsBuilder AskedAt(NodeReport own) => Do(() => Own = own);
 
-    /// <summary>Computes the cluster's health status. The sentinels' reports are serialized to JSON and back first, as they are between nodes of different releases.</summary>
+    /// <summary>
+    /// Computes the cluster's health status. The sentinels' reports are serialized to JSON and back first, as they are between nodes of different releases.
+    /// </summary>
     public ClusterStatus Diagnose()
     {
         PeerOutlook[] peers = [.. Three.Select(i => new PeerOutlook(_sentinels[i].Address, _deadSentinels.Contains(i), false) { Id = _sentinels[i].Id })];

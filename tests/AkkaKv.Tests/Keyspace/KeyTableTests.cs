@@ -149,7 +149,8 @@ public sealed class KeyTableTests : IDisposable
                 perTag[Bucket.TagOf(hash)]++;
             }
 
-            // Check that keys spread evenly with a chi-square test (degrees of freedom: one fewer than the number of buckets), allowing six standard deviations.
+            // Check that keys spread evenly with a chi-square test (degrees of freedom: one fewer than the number of buckets), allowing six standard
+            // deviations.
             AssertEven(perBucket, keys);
             perTag[1] -= keys / 256;
             AssertEven(perTag[1..], keys * 255L / 256);

@@ -114,7 +114,8 @@ public sealed class ScanTests : IDisposable
         var growing = true;
         var steps = ScanAll(() =>
         {
-            // Add and remove batches of temporary keys, so that the hash table grows and shrinks several times during one scan. Also change the values of the permanent keys.
+            // Add and remove batches of temporary keys, so that the hash table grows and shrinks several times during one scan. Also change the values of the
+            // permanent keys.
             if (random.Next(40) == 0)
             {
                 growing = !growing;

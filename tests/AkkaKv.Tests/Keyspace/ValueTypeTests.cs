@@ -112,7 +112,8 @@ public sealed class ValueTypeTests : IDisposable
         // The tolerance in bytes for one bucket, which the hash table of keys may gain or lose during the test.
         const int Bucket = 64;
 
-        // Allow a difference of two allocator page headers. If a key's allocation started a page, the page's header counts towards no value, and other allocations may keep the page in use after the key has moved.
+        // Allow a difference of two allocator page headers. If a key's allocation started a page, the page's header counts towards no value, and other
+        // allocations may keep the page in use after the key has moved.
         const int PageHeaders = 2 * SlabPage.HeaderSize;
         Run("SET other 1");
         var before = Database.UsedMemory;

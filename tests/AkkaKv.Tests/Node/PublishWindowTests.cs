@@ -41,7 +41,8 @@ public sealed class PublishWindowTests
             ActorRefs.Nobody), "node");
         await sender.FishForMessageAsync<NodeAnnouncement>(_ => true, Deadline);
 
-        // Retry until a published message gets through. The receiver's announcement can arrive before the cluster membership event, and no message is relayed before that event.
+        // Retry until a published message gets through. The receiver's announcement can arrive before the cluster membership event, and no message is relayed
+        // before that event.
         await receiver.AwaitAssertAsync(
             async () =>
             {

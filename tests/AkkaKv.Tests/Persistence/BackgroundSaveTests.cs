@@ -13,7 +13,10 @@ public sealed class BackgroundSaveTests
 {
     private const int Saves = 50;
 
-    /// <summary>Regression test: the disk fails while the keyspace is still serialising the snapshot. The save then reports its end twice, and must not free the snapshot twice, which sometimes crashed the node.</summary>
+    /// <summary>
+    /// Regression test: the disk fails while the keyspace is still serialising the snapshot. The save then reports its end twice, and must not free the
+    /// snapshot twice, which sometimes crashed the node.
+    /// </summary>
     [Fact]
     public async Task Saves_whose_file_cannot_be_written_say_why_and_harm_nothing()
     {

@@ -25,7 +25,8 @@ public sealed class LzfTests
     [Fact]
     public void A_copy_repeats_a_pattern_of_any_length()
     {
-        // The LZF input is three literal bytes, then a back-reference with distance 3 and length 20. The length uses the long encoding: 7 + an extra byte of 11 + 2.
+        // The LZF input is three literal bytes, then a back-reference with distance 3 and length 20. The length uses the long encoding: 7 + an extra byte of 11
+        // + 2.
         var output = new byte[23];
         Assert.True(Lzf.TryDecompress([2, (byte)'a', (byte)'b', (byte)'c', 0b1110_0000, 11, 2], output));
         Assert.Equal("abcabcabcabcabcabcabcab", Encoding.ASCII.GetString(output));

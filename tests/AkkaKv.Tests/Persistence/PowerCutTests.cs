@@ -75,7 +75,10 @@ public sealed class PowerCutTests
     private static IEnumerable<SimulatedDisk> Disks() =>
         Enumerable.Range(0, 20).Select(seed => new SimulatedDisk(new SimulationRandom((ulong)seed), () => DateTimeOffset.UnixEpoch));
 
-    /// <summary>Runs an action repeatedly, killing its simulated process after the first disk call, then after the second, and so on. After each kill, runs the restarted process on the same disk.</summary>
+    /// <summary>
+    /// Runs an action repeatedly, killing its simulated process after the first disk call, then after the second, and so on. After each kill, runs the
+    /// restarted process on the same disk.
+    /// </summary>
     private static void AfterEveryKill(Action<IDisk> killed, Action<SimulatedDisk> next)
     {
         for (var calls = 1; calls <= CallsMax; calls++)

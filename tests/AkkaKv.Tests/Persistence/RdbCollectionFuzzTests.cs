@@ -19,7 +19,8 @@ public sealed class RdbCollectionFuzzTests
             Read(Mutated(Samples[round % Samples.Length], random));
         }
 
-        // A length field in the input must not make the reader allocate memory. The limit allows only for the test's own copies, about the size of the input per round.
+        // A length field in the input must not make the reader allocate memory. The limit allows only for the test's own copies, about the size of the input
+        // per round.
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 60_000L * 128 * 1024);
     }
 
@@ -54,7 +55,10 @@ public sealed class RdbCollectionFuzzTests
         return random.Next(8) == 0 ? bytes[..random.Next(9, bytes.Length)] : bytes;
     }
 
-    /// <summary>Parses the bytes as an RDB file. Any exception other than the one for a corrupt file fails the test. The sink reads every byte of each value that it receives.</summary>
+    /// <summary>
+    /// Parses the bytes as an RDB file. Any exception other than the one for a corrupt file fails the test. The sink reads every byte of each value that it
+    /// receives.
+    /// </summary>
     private static void Read(byte[] bytes)
     {
         try

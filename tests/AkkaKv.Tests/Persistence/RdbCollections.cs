@@ -2,7 +2,9 @@ using static AkkaKv.Tests.Persistence.RdbBytes;
 
 namespace AkkaKv.Tests.Persistence;
 
-/// <summary>Hand-made RDB samples of every collection encoding, with their expected contents. Redis 7.0 can read all but those in <c>NewerThanRedis70</c>.</summary>
+/// <summary>
+/// Hand-made RDB samples of every collection encoding, with their expected contents. Redis 7.0 can read all but those in <c>NewerThanRedis70</c>.
+/// </summary>
 internal static class RdbCollections
 {
     private static readonly string Long = new('x', 300);

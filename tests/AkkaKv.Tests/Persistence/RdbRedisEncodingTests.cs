@@ -31,7 +31,8 @@ public sealed class RdbRedisEncodingTests
     [RequiresProgram("redis-server")]
     public void We_read_what_redis_saves_in_every_encoding()
     {
-        // Run once with the default limits, where small values use the compact encodings, and once with limits of zero, where the same values use the large encodings.
+        // Run once with the default limits, where small values use the compact encodings, and once with limits of zero, where the same values use the large
+        // encodings.
         foreach (var limit in new[] { "128", "0" })
         {
             using var redis = RedisServer.Start(

@@ -204,7 +204,9 @@ public sealed class StoreTypesRdbTests
         }
     }
 
-    /// <summary>Asserts that two stores hold the same data. If their overall digests differ, it compares them key by key, so that the failure names the key.</summary>
+    /// <summary>
+    /// Asserts that two stores hold the same data. If their overall digests differ, it compares them key by key, so that the failure names the key.
+    /// </summary>
     private static void Same(Store expected, Store actual)
     {
         if (DataDigest.Of(expected) == DataDigest.Of(actual))

@@ -62,7 +62,10 @@ public sealed class LargeArraysTests
         Assert.Equal(1, small[^1]);
     }
 
-    /// <summary>Repeats an action until it allocates little memory, which shows that it reuses pooled arrays. One repetition may not be enough: if other tests have filled the pool, released arrays return to it through another thread.</summary>
+    /// <summary>
+    /// Repeats an action until it allocates little memory, which shows that it reuses pooled arrays. One repetition may not be enough: if other tests have
+    /// filled the pool, released arrays return to it through another thread.
+    /// </summary>
     private static void AssertReuses(Action round) => Assert.True(SpinWait.SpinUntil(
         () =>
         {

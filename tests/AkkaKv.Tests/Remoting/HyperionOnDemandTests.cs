@@ -77,7 +77,8 @@ public sealed class HyperionOnDemandTests : IDisposable
         Read(bytes);
         for (var at = 0; at < bytes.Length - 5; at++)
         {
-            // Overwrite part of the serialised message with a huge length. With a leading 255 the bytes encode the length of a type name or a long string; without it, the length of an array.
+            // Overwrite part of the serialised message with a huge length. With a leading 255 the bytes encode the length of a type name or a long string;
+            // without it, the length of an array.
             foreach (var large in new byte[][] { [255, 0, 0, 0, 1], [0, 0, 0, 1] })
             {
                 byte[] changed = [.. bytes[..at], .. large, .. bytes[(at + large.Length)..]];

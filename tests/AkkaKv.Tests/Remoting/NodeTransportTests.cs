@@ -100,7 +100,9 @@ public sealed class NodeTransportTests : IDisposable
         Assert.Equal("after", await early.At(node, "echo").Ask<string>("after", Deadline));
     }
 
-    /// <summary>A failed outgoing handshake must not stop the node. With Akka.NET's built-in transport and TLS, it shuts down the node that opened the connection.</summary>
+    /// <summary>
+    /// A failed outgoing handshake must not stop the node. With Akka.NET's built-in transport and TLS, it shuts down the node that opened the connection.
+    /// </summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

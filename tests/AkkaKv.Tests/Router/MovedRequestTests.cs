@@ -2,7 +2,10 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>Tests requests during a slot move: the hash slot of the key "hello" moves from the first shard to the second, and the router learns of it later than the masters do.</summary>
+/// <summary>
+/// Tests requests during a slot move: the hash slot of the key "hello" moves from the first shard to the second, and the router learns of it later than the
+/// masters do.
+/// </summary>
 public sealed class MovedRequestTests : RouterTest
 {
     public MovedRequestTests()

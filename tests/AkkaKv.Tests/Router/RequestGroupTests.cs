@@ -3,7 +3,9 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>Tests that the router forwards a pipeline's ordinary requests as one group, and that each still gets the same reply as if it were sent alone.</summary>
+/// <summary>
+/// Tests that the router forwards a pipeline's ordinary requests as one group, and that each still gets the same reply as if it were sent alone.
+/// </summary>
 public sealed class RequestGroupTests : RouterTest
 {
     public RequestGroupTests()

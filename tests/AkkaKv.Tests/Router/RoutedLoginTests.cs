@@ -82,7 +82,8 @@ public sealed class RoutedLoginTests() : RouterTest(shards: 3)
         World[2].HoldsReplies = false;
         World.Settle();
 
-        // Send the write twice: if the router wrongly used the former user, the first request would open a shared connection for that user, and the second would run on it.
+        // Send the write twice: if the router wrongly used the former user, the first request would open a shared connection for that user, and the second
+        // would run on it.
         Assert.EndsWith("|OK|-NOPERM", Client.Ask("SET a 1"), StringComparison.Ordinal);
         Assert.Equal("-NOPERM", Client.Ask("SET a 1"));
     }

@@ -2,7 +2,9 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>Tests that the router can multiplex the ordinary requests of many clients over shared connections to a master, without any effect that clients can see.</summary>
+/// <summary>
+/// Tests that the router can multiplex the ordinary requests of many clients over shared connections to a master, without any effect that clients can see.
+/// </summary>
 public sealed class SharedConnectionTests() : RouterTest(shards: 1)
 {
     [Fact]

@@ -5,7 +5,10 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>Tests sentinels that have no configured list of voters, so that every sentinel that sends a hello is a voter. Whole groups of such sentinels are covered by the scenario tests.</summary>
+/// <summary>
+/// Tests sentinels that have no configured list of voters, so that every sentinel that sends a hello is a voter. Whole groups of such sentinels are covered by
+/// the scenario tests.
+/// </summary>
 public class DiscoveredSentinelsTests
 {
     private const string Master = "mymaster 127.0.0.1 7001";

@@ -4,7 +4,10 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>Tests the sentinel's fast path: while all nodes are up, a PONG or an unchanged hello message is only recorded. The fast path must not delay the reaction to any change.</summary>
+/// <summary>
+/// Tests the sentinel's fast path: while all nodes are up, a PONG or an unchanged hello message is only recorded. The fast path must not delay the reaction to
+/// any change.
+/// </summary>
 public class IdleMonitorTests
 {
     private const string Peer = "sentinel s2 127.0.0.1 26002 @ mymaster 127.0.0.1 7001";

@@ -3,7 +3,10 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>Tests the sentinels when the master of a shard without quorum writes has lost its disk. The node still answers at its address, but is waiting to be assigned to a shard.</summary>
+/// <summary>
+/// Tests the sentinels when the master of a shard without quorum writes has lost its disk. The node still answers at its address, but is waiting to be assigned
+/// to a shard.
+/// </summary>
 public sealed class MasterWithoutShardTests
 {
     private readonly SentinelGroupSimulation _world = new();

@@ -4,7 +4,9 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>Tests which nodes a sentinel watches after a restart if no failover has ever happened, so that the master in its configuration still applies.</summary>
+/// <summary>
+/// Tests which nodes a sentinel watches after a restart if no failover has ever happened, so that the master in its configuration still applies.
+/// </summary>
 public class RestoredStateTests
 {
     private static readonly HostPort Second = new("127.0.0.1", 7002);

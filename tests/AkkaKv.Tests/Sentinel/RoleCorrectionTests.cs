@@ -4,7 +4,9 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>Tests that a sentinel cut off from its peers does not undo their failover. The master that it knows may have been replaced in the meantime.</summary>
+/// <summary>
+/// Tests that a sentinel cut off from its peers does not undo their failover. The master that it knows may have been replaced in the meantime.
+/// </summary>
 public sealed class RoleCorrectionTests
 {
     private const string Converted = "+convert-to-slave slave 127.0.0.1:7002 127.0.0.1 7002 @ mymaster 127.0.0.1 7001";
@@ -27,7 +29,10 @@ public sealed class RoleCorrectionTests
         Assert.Contains(Converted, _probe.Events);
     }
 
-    /// <summary>Advances the simulated time. The master and the replica answer every request, and the peer sentinel named by <paramref name="heard"/>, if any, reports the same configuration as this sentinel.</summary>
+    /// <summary>
+    /// Advances the simulated time. The master and the replica answer every request, and the peer sentinel named by <paramref name="heard"/>, if any, reports
+    /// the same configuration as this sentinel.
+    /// </summary>
     private void Pass(long durationMs, string? heard = null)
     {
         for (long passed = 0; passed < durationMs; passed += 50)

@@ -64,7 +64,8 @@ public sealed class SlotMapConsensusTests
         world.Stop(1);
         world.Run(3_000);
 
-        // The first sentinel has forgotten slot map version 2, and the third has never heard of it. Although they form a majority, they must not choose a different version 2.
+        // The first sentinel has forgotten slot map version 2, and the third has never heard of it. Although they form a majority, they must not choose a
+        // different version 2.
         world.Propose(2);
         world.Run(3_000);
         Assert.Equal(2, world.Newest!.Version);

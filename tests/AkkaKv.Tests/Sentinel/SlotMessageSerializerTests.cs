@@ -50,7 +50,8 @@ public sealed class SlotMessageSerializerTests : IDisposable
     {
         byte[] bytes = _serializer.ToBinary(new SlotMapProposed("s", First, SlotMap.Even(["x", "y"])));
 
-        // Corrupt the serialized slot map so that its last range, 8192 to 16383, begins at 8191 and overlaps the first. The range is followed by an eight-byte version.
+        // Corrupt the serialized slot map so that its last range, 8192 to 16383, begins at 8191 and overlaps the first. The range is followed by an eight-byte
+        // version.
         bytes[^12] = 0xFF;
         bytes[^11] = 0x1F;
         Assert.Throws<InvalidDataException>(() => _serializer.FromBinary(bytes, "slot-map-proposed/1"));

@@ -16,7 +16,10 @@ public sealed class SlowAgreementTests
         Assert.True(times.Max() < PatienceMs, string.Join(' ', times));
     }
 
-    /// <summary>Simulates how long the sentinels take to agree on a slot map. Messages have no latency, but each is sent only after its sender's earlier disk writes have finished.</summary>
+    /// <summary>
+    /// Simulates how long the sentinels take to agree on a slot map. Messages have no latency, but each is sent only after its sender's earlier disk writes
+    /// have finished.
+    /// </summary>
     private static long TimeToAgree(int count, long fsyncMs, Random random)
     {
         string[] names = [.. Enumerable.Range(0, count).Select(i => $"s{i}")];

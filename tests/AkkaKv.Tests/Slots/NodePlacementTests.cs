@@ -45,7 +45,10 @@ public sealed class NodePlacementTests
         Assert.Equal(["a", "b", "c"], NodePlacement.NextMembers(["a", "b"], ["a", "b", "c"], nobody, 3));
     }
 
-    /// <summary>Tests that after any sequence of nodes joining and leaving, spare nodes remain only if every shard is complete and there are too few of them to form a new shard.</summary>
+    /// <summary>
+    /// Tests that after any sequence of nodes joining and leaving, spare nodes remain only if every shard is complete and there are too few of them to form a
+    /// new shard.
+    /// </summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

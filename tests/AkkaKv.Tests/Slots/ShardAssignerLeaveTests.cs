@@ -267,7 +267,9 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
         return assignments;
     }
 
-    /// <summary>Simulates announcements from the shard's master and second replica, showing that both are still running while the first replica leaves.</summary>
+    /// <summary>
+    /// Simulates announcements from the shard's master and second replica, showing that both are still running while the first replica leaves.
+    /// </summary>
     private static void HearOthers(ShardAssigner assignments, long now)
     {
         assignments.Hear(Leaving.Master, Leaving.Name, now);

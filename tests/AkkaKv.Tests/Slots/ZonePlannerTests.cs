@@ -77,7 +77,10 @@ public sealed class ZonePlannerTests
         Assert.Equal("c", Assert.Single(placement!.Newcomers).Host);
     }
 
-    /// <summary>Applies the zone planner's steps until it has no more, and checks each intermediate layout. In shards without a quorum, a step that replaces a node only adds the new node, and the planner is then asked again.</summary>
+    /// <summary>
+    /// Applies the zone planner's steps until it has no more, and checks each intermediate layout. In shards without a quorum, a step that replaces a node only
+    /// adds the new node, and the planner is then asked again.
+    /// </summary>
     private static ZoneLayout Repair(ZoneLayout first, int size)
     {
         var (layout, seen) = (first, new HashSet<string>());

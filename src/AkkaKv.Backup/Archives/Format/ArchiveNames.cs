@@ -62,7 +62,10 @@ internal static partial class ArchiveNames
 
     public static string FolderOf(string chainId) => chainId.Replace("_", "/chains/", StringComparison.Ordinal);
 
-    /// <summary>Returns a sort key for a backup chain (a snapshot and its log), made from the serial number in its id. Chains created at about the same time get keys that are close together.</summary>
+    /// <summary>
+    /// Returns a sort key for a backup chain (a snapshot and its log), made from the serial number in its id. Chains created at about the same time get keys
+    /// that are close together.
+    /// </summary>
     public static long KeyOf(string chainId) =>
         ChainName().Match(chainId) is { Success: true } match ? (Number(match, "run") << 32) + Number(match, "number") : -1;
 

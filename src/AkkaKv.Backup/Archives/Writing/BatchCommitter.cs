@@ -3,7 +3,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Archives.Writing;
 
-/// <summary>Commits batches of backup data to the archive, one at a time: first the data files, then the manifest. Old files are deleted in the background once neither the manifest nor its fallback copy refers to them.</summary>
+/// <summary>
+/// Commits batches of backup data to the archive, one at a time: first the data files, then the manifest. Old files are deleted in the background once neither
+/// the manifest nor its fallback copy refers to them.
+/// </summary>
 internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, ManifestPageWriter pages, ArchiveOptions options, CancellationToken stop)
 {
     private const long SpareIntervalMs = 10_000;
@@ -81,7 +84,10 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Ma
         Clean(() => DeleteAsync(unused));
     }
 
-    /// <summary>The time before which backup data may be pruned. It is never later than the restore point <see cref="LastStored"/>, because a reader may choose that point while the next manifest is being stored.</summary>
+    /// <summary>
+    /// The time before which backup data may be pruned. It is never later than the restore point <see cref="LastStored"/>, because a reader may choose that
+    /// point while the next manifest is being stored.
+    /// </summary>
     private long? FindRetentionStart() => options.RetentionMs is { } retentionMs && LastStored is { } last
         ? Math.Min(Math.Min(files.Loop.Machine.Clock.UnixMs() - retentionMs, last.TimeMs), KeepFromMs ?? long.MaxValue)
         : null;

@@ -7,7 +7,10 @@ namespace AkkaKv.Backup.Archives.Writing;
 /// </summary>
 internal sealed class ManifestBuilder(BackupFolder backup, ManifestPageWriter pages, CancellationToken stop)
 {
-    /// <summary>An archived log segment smaller than this many bytes is rewritten together with the following commands. Otherwise a shard with few writes would produce one file per command.</summary>
+    /// <summary>
+    /// An archived log segment smaller than this many bytes is rewritten together with the following commands. Otherwise a shard with few writes would produce
+    /// one file per command.
+    /// </summary>
     private const int SmallSegmentBytes = 32 * 1024;
 
     /// <summary>The interval between the restore points that are kept while no data changes.</summary>

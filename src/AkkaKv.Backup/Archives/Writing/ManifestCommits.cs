@@ -30,7 +30,9 @@ internal static class ManifestCommits
         return new BackupFolder(files, name) { Manifest = Manifest.Empty with { Run = 1, Writer = writer, ClusterId = options.ClusterId } };
     }
 
-    /// <summary>Commits a new manifest for a backup, and deletes the older manifests. Returns false if another process has taken over writing the backup.</summary>
+    /// <summary>
+    /// Commits a new manifest for a backup, and deletes the older manifests. Returns false if another process has taken over writing the backup.
+    /// </summary>
     public static async Task<bool> TryCommitAsync(ArchiveFiles files, BackupFolder backup, Manifest manifest, bool writesSpare, CancellationToken stop)
     {
         var name = ArchiveNames.Root(backup.Name, ArchiveNames.ManifestPrefix, manifest.Sequence);
@@ -40,7 +42,8 @@ internal static class ManifestCommits
             return false;
         }
 
-        // Creating the manifest file does not prove that this process is still the backup's writer: another "backup follow" process may have used the same name, committed a later manifest and deleted the earlier file.
+        // Creating the manifest file does not prove that this process is still the backup's writer: another "backup follow" process may have used the same
+        // name, committed a later manifest and deleted the earlier file.
         var entries = await files.ListAsync(backup.Name, stop);
         var isOvertaken = entries.Files.Any(file => ArchiveNames.SequenceOf(file, ArchiveNames.ManifestPrefix) > manifest.Sequence);
         var predecessor = manifest.Sequence > 1

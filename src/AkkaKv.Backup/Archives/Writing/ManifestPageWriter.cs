@@ -55,7 +55,10 @@ internal sealed class ManifestPageWriter(ArchiveFiles files, int run, Cancellati
     public async Task<ManifestPagedList<T>> CloseAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list) =>
         list.Pages.Length + list.Items.Length <= KeptItems ? list : new ManifestPagedList<T>([await WritePageAsync(folder, kind, list)], []);
 
-    /// <summary>Removes items from the front of a list in the backup manifest while <paramref name="drops"/> returns true. Older items are stored in separate files; a file whose items' sort keys are all below <paramref name="unreadBelow"/> is dropped without being read.</summary>
+    /// <summary>
+    /// Removes items from the front of a list in the backup manifest while <paramref name="drops"/> returns true. Older items are stored in separate files; a
+    /// file whose items' sort keys are all below <paramref name="unreadBelow"/> is dropped without being read.
+    /// </summary>
     public async Task<ManifestPagedList<T>> DropAsync<T>(
         string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, Func<T, bool> drops, long unreadBelow, UnusedArchiveFiles unused)
     {

@@ -31,7 +31,8 @@ internal static class SingleBackupCleanup
 
     public static async Task DeleteAsync(ArchiveFiles files, string backup, bool keepsFinished, CancellationToken stop)
     {
-        // A backup writer checks for the "deleting" marker file after it has stored its manifest, so either the writer sees that file or this cleanup sees the manifest.
+        // A backup writer checks for the "deleting" marker file after it has stored its manifest, so either the writer sees that file or this cleanup sees the
+        // manifest.
         var mark = $"{backup}/{ArchiveNames.Deleting}";
         await files.TryCreateAsync(mark, default, stop);
         var entries = await files.ListAsync(backup, stop);

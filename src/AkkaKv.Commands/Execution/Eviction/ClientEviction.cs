@@ -28,7 +28,9 @@ internal sealed class ClientEviction(CommandEngine engine)
         }
     }
 
-    /// <summary>Checks <c>maxmemory-clients</c> again, because clients that could not be disconnected earlier may be evictable now. Call several times a second.</summary>
+    /// <summary>
+    /// Checks <c>maxmemory-clients</c> again, because clients that could not be disconnected earlier may be evictable now. Call several times a second.
+    /// </summary>
     public void Cron()
     {
         _unevictableBytes = 0;

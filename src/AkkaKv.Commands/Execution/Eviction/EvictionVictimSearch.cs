@@ -120,7 +120,10 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
         return _single;
     }
 
-    /// <summary>Skips keys in other shards' slots, which must not be evicted, by moving them away from the front of the expiry index. Only a limited number of keys is moved per call.</summary>
+    /// <summary>
+    /// Skips keys in other shards' slots, which must not be evicted, by moving them away from the front of the expiry index. Only a limited number of keys is
+    /// moved per call.
+    /// </summary>
     private void DeferForeignKeys(Database database)
     {
         for (int i = 0; i < DrawsMax && database.NextExpiringEntry is { Exists: true } entry && !engine.Owns(entry.Key); i++)

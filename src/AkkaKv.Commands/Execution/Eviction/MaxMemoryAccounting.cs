@@ -19,6 +19,9 @@ internal static class MaxMemoryAccounting
     public static long Remembered(CommandEngine engine) =>
         engine.Tracking.Bytes + engine.Scripts.Cache.Bytes + engine.Scripts.Functions.Bytes + engine.Indexes.ManagedBytes;
 
-    /// <summary>The bytes of the replication buffer that count as backlog, at most the configured backlog size. Any excess is kept for a connected or just disconnected replica, and does not count towards <c>maxmemory</c>.</summary>
+    /// <summary>
+    /// The bytes of the replication buffer that count as backlog, at most the configured backlog size. Any excess is kept for a connected or just disconnected
+    /// replica, and does not count towards <c>maxmemory</c>.
+    /// </summary>
     public static long BacklogOf(ReplicationFacts replication) => replication.BacklogActive ? Math.Min(replication.BufferBytes, replication.BacklogSize) : 0;
 }

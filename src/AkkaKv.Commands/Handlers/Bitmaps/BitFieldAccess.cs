@@ -11,7 +11,9 @@ public static class BitFieldAccess
         return (ulong)(window >> below) & (ulong.MaxValue >> (64 - bits));
     }
 
-    /// <summary>Writes the low <paramref name="bits"/> bits of <paramref name="pattern"/> into a string value at a bit offset. The string must already be long enough.</summary>
+    /// <summary>
+    /// Writes the low <paramref name="bits"/> bits of <paramref name="pattern"/> into a string value at a bit offset. The string must already be long enough.
+    /// </summary>
     public static void Write(Span<byte> value, long offset, int bits, ulong pattern)
     {
         int below = WindowBits - (int)(offset & 7) - bits;

@@ -99,7 +99,8 @@ internal sealed class BitFieldRequest
         {
             LastWrittenBit = Math.Max(LastWrittenBit, offset + type.Bits - 1);
 
-            // Reject a BITFIELD write whose last bit is past the maximum string length. Redis checks only the first bit, so its strings can exceed the limit by a few bytes; AkkaKv's cannot.
+            // Reject a BITFIELD write whose last bit is past the maximum string length. Redis checks only the first bit, so its strings can exceed the limit by
+            // a few bytes; AkkaKv's cannot.
             if (LastWrittenBit >> 3 >= Database.MaxLength)
             {
                 return Refuse(context, BitOffset.OutOfRange);

@@ -46,7 +46,10 @@ public readonly record struct BitFieldType(bool Signed, int Bits)
     /// <summary>Converts a bit field's raw bits, right-aligned in <paramref name="pattern"/>, to an integer. A signed type is sign-extended.</summary>
     public long FromPattern(ulong pattern) => Signed ? (long)(pattern << (64 - Bits)) >> (64 - Bits) : (long)pattern;
 
-    /// <summary>Interprets the value argument of BITFIELD SET as Redis does, before overflow handling. For an unsigned type, a negative number is reinterpreted as an unsigned 64-bit one. For a signed type, a very negative number counts as too high, because Redis's range check (maximum minus value) overflows 64 bits.</summary>
+    /// <summary>
+    /// Interprets the value argument of BITFIELD SET as Redis does, before overflow handling. For an unsigned type, a negative number is reinterpreted as an
+    /// unsigned 64-bit one. For a signed type, a very negative number counts as too high, because Redis's range check (maximum minus value) overflows 64 bits.
+    /// </summary>
     public Int128 FromArgument(long argument) =>
         !Signed ? (ulong)argument
         : Bits < 64 && argument <= Highest + long.MinValue ? argument + (Int128.One << 64)

@@ -74,7 +74,9 @@ internal static class BitOpCommand
         context.Reply.Integer(length);
     }
 
-    /// <summary>Whether a BITOP operation is unknown to Redis 7.0. For such an operation, the result is propagated to replicas instead of the command.</summary>
+    /// <summary>
+    /// Whether a BITOP operation is unknown to Redis 7.0. For such an operation, the result is propagated to replicas instead of the command.
+    /// </summary>
     private static bool IsNewerThanRedis70(BitwiseOperation operation) => ComparesWithFirst(operation) || operation == BitwiseOperation.One;
 
     private static bool ComparesWithFirst(BitwiseOperation operation) => operation is BitwiseOperation.Diff or BitwiseOperation.Diff1 or BitwiseOperation.AndOr;
@@ -132,7 +134,8 @@ internal static class BitOpCommand
 
     private static ReadOnlySpan<byte> Source(CommandContext context, int argument)
     {
-        // This lookup cannot remove a key: on a master, the earlier lookups have already removed the expired source keys, and a replica only hides expired keys.
+        // This lookup cannot remove a key: on a master, the earlier lookups have already removed the expired source keys, and a replica only hides expired
+        // keys.
         Entry source = context.LookupQuiet(context.Args[argument]);
         return source.Exists ? source.StringValue : default;
     }

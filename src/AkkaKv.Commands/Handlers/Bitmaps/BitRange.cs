@@ -55,7 +55,9 @@ public static class BitRange
         return a + b + c + d;
     }
 
-    /// <summary>Returns the position of the first bit equal to <paramref name="bit"/> between <paramref name="first"/> and <paramref name="last"/>; -1 if there is none.</summary>
+    /// <summary>
+    /// Returns the position of the first bit equal to <paramref name="bit"/> between <paramref name="first"/> and <paramref name="last"/>; -1 if there is none.
+    /// </summary>
     public static long Find(ReadOnlySpan<byte> value, bool bit, long first, long last)
     {
         if (first > last)

@@ -37,7 +37,9 @@ public enum BitwiseOperation
 /// </summary>
 public static class BitwiseKernel
 {
-    /// <summary>Combines <paramref name="source"/> into <paramref name="result"/> with a bitwise AND, OR or XOR. The source must not be longer than the result.</summary>
+    /// <summary>
+    /// Combines <paramref name="source"/> into <paramref name="result"/> with a bitwise AND, OR or XOR. The source must not be longer than the result.
+    /// </summary>
     public static void Fold(BitwiseOperation operation, Span<byte> result, ReadOnlySpan<byte> source)
     {
         Span<byte> common = result[..source.Length];
@@ -58,7 +60,10 @@ public static class BitwiseKernel
         }
     }
 
-    /// <summary>Finishes BITOP DIFF, DIFF1 or ANDOR by combining the first source into the result. On entry, <paramref name="result"/> must hold the OR of all sources except <paramref name="first"/>.</summary>
+    /// <summary>
+    /// Finishes BITOP DIFF, DIFF1 or ANDOR by combining the first source into the result. On entry, <paramref name="result"/> must hold the OR of all sources
+    /// except <paramref name="first"/>.
+    /// </summary>
     public static void CombineWithFirst(BitwiseOperation operation, Span<byte> result, ReadOnlySpan<byte> first)
     {
         if (operation == BitwiseOperation.Diff1)
@@ -77,7 +82,10 @@ public static class BitwiseKernel
         Fold(BitwiseOperation.And, result, first);
     }
 
-    /// <summary>Adds one source to a BITOP ONE computation. <paramref name="once"/> holds the bits that are set in exactly one source so far, and <paramref name="seen"/> the bits that are set in any source so far.</summary>
+    /// <summary>
+    /// Adds one source to a BITOP ONE computation. <paramref name="once"/> holds the bits that are set in exactly one source so far, and
+    /// <paramref name="seen"/> the bits that are set in any source so far.
+    /// </summary>
     public static void FoldOne(Span<byte> once, Span<byte> seen, ReadOnlySpan<byte> source)
     {
         Span<Vector<byte>> onceVectors = MemoryMarshal.Cast<byte, Vector<byte>>(once);

@@ -43,7 +43,9 @@ internal static class BloomAddCommands
         }
     }
 
-    /// <summary>Adds the request's items to a Bloom filter. As in Redis, it stops at the first item that does not fit, and that item's error ends the reply.</summary>
+    /// <summary>
+    /// Adds the request's items to a Bloom filter. As in Redis, it stops at the first item that does not fit, and that item's error ends the reply.
+    /// </summary>
     private static void AddItems(CommandContext context, in BloomRequest request, int first)
     {
         if (!TryOpen(context, request, out BloomEditor filter, out bool isNew))

@@ -77,7 +77,10 @@ internal static class MigrationCommand
         }
     }
 
-    /// <summary>Handles CLUSTER SYNCSLOTS, with which a Redis or Valkey master tells its replicas about a slot import. From a master it is accepted and ignored, because the imported keys arrive as ordinary writes.</summary>
+    /// <summary>
+    /// Handles CLUSTER SYNCSLOTS, with which a Redis or Valkey master tells its replicas about a slot import. From a master it is accepted and ignored, because
+    /// the imported keys arrive as ordinary writes.
+    /// </summary>
     public static void SyncSlots(CommandContext context)
     {
         if (context.IsFromMaster)

@@ -8,7 +8,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>CLUSTER SETSLOT, which tools such as <c>redis-cli --cluster reshard</c> use to move a slot key by key. In AkkaKv, SETSLOT MIGRATING starts moving the whole slot, together with any slots requested shortly afterwards. The tool therefore finds no keys to migrate, and SETSLOT NODE only confirms the move.</summary>
+/// <summary>
+/// CLUSTER SETSLOT, which tools such as <c>redis-cli --cluster reshard</c> use to move a slot key by key. In AkkaKv, SETSLOT MIGRATING starts moving the whole
+/// slot, together with any slots requested shortly afterwards. The tool therefore finds no keys to migrate, and SETSLOT NODE only confirms the move.
+/// </summary>
 internal static class SetSlotCommand
 {
     public static void Run(CommandContext context)

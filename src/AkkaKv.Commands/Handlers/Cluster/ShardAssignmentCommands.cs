@@ -135,7 +135,10 @@ internal static class ShardAssignmentCommands
         }
     }
 
-    /// <summary>Executes CLUSTER REPLICATE NO ONE. As in Valkey, this is not a failover: the replica leaves its shard and starts over without slots or keys. On a master it has no effect.</summary>
+    /// <summary>
+    /// Executes CLUSTER REPLICATE NO ONE. As in Valkey, this is not a failover: the replica leaves its shard and starts over without slots or keys. On a master
+    /// it has no effect.
+    /// </summary>
     private static void ReplicateNoOne(CommandContext context)
     {
         if (context.Args.Count != 4 || !context.IsWord(2, "NO"u8) || !context.IsWord(3, "ONE"u8))

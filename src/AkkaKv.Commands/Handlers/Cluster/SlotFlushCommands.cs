@@ -6,7 +6,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>Implements CLUSTER FLUSHSLOT and TRIMSLOTS. A client can remove only keys in slots that this shard owns; <see cref="ForeignSlotKeys"/> handles the keys of other slots. When the command comes from the replication stream or a file, it removes the keys of all named slots, even on a node that is not sharded.</summary>
+/// <summary>
+/// Implements CLUSTER FLUSHSLOT and TRIMSLOTS. A client can remove only keys in slots that this shard owns; <see cref="ForeignSlotKeys"/> handles the keys of
+/// other slots. When the command comes from the replication stream or a file, it removes the keys of all named slots, even on a node that is not sharded.
+/// </summary>
 internal static class SlotFlushCommands
 {
     private const int KeysPerCommand = 128;
@@ -42,7 +45,8 @@ internal static class SlotFlushCommands
         }
         else if (cluster is not null && (cluster.Holds(slot) || cluster.IsAwaited(slot, context.Engine.Server.TimestampNanoseconds / 1_000_000)))
         {
-            // Refuse to flush a slot that is being moved. A command normally waits for the move, but not when it is called from a script that declared a key in a different slot.
+            // Refuse to flush a slot that is being moved. A command normally waits for the move, but not when it is called from a script that declared a key in
+            // a different slot.
             context.Reply.Error("TRYAGAIN This slot is changing its shard; nothing was executed"u8);
         }
         else
@@ -98,7 +102,10 @@ internal static class SlotFlushCommands
         return SlotArguments.ReadRanges(context, 3);
     }
 
-    /// <summary>Replies to a request to flush slots that another shard owns. Keys left behind by a slot move are already being removed, so the reply is OK. Any other key in those slots may be the only copy, so it causes an error.</summary>
+    /// <summary>
+    /// Replies to a request to flush slots that another shard owns. Keys left behind by a slot move are already being removed, so the reply is OK. Any other
+    /// key in those slots may be the only copy, so it causes an error.
+    /// </summary>
     private static void AnswerForForeign(CommandContext context, ClusterState cluster, IEnumerable<int> slots)
     {
         ForeignSlotKeys foreign = context.Engine.ForeignKeys;

@@ -163,7 +163,8 @@ internal static class SlotMoveCommands
             return;
         }
 
-        // Refuse unless this node is a master with a valid lease. Otherwise its slot map may be stale, and keys that seem to belong to other shards may be part of a slot import.
+        // Refuse unless this node is a master with a valid lease. Otherwise its slot map may be stale, and keys that seem to belong to other shards may be part
+        // of a slot import.
         if (context.Engine.Replication.IsReplica || context.Engine.Replication.IsFenced)
         {
             context.Reply.Error("ERR Only a master that holds its lease can remove stray keys. Run this command on the shard's current master"u8);

@@ -121,7 +121,8 @@ internal static class AuthenticationCommands
         reply.Bulk(context.Engine.VisibleCluster(session) is null ? "standalone"u8 : "cluster"u8);
         reply.Bulk("role"u8);
 
-        // Always report "master" to a client that comes through a router. It may have reached a master that was just demoted, and "replica" would make its client library stop writing.
+        // Always report "master" to a client that comes through a router. It may have reached a master that was just demoted, and "replica" would make its
+        // client library stop writing.
         reply.Bulk(context.Engine.Replication.IsReplica && session.Router is null ? "replica"u8 : "master"u8);
         reply.Bulk("modules"u8);
         ModuleCommands.List(context);

@@ -51,7 +51,8 @@ internal static class ClientCommands
 
         var text = new StringBuilder();
 
-        // A router opens connections to several shards for one client, and normally only one shard lists that client. Also list an additional connection while it is blocked, so that the router's CLIENT LIST can show the blocked state.
+        // A router opens connections to several shards for one client, and normally only one shard lists that client. Also list an additional connection while
+        // it is blocked, so that the router's CLIENT LIST can show the blocked state.
         foreach (ClientSession session in sessions.Where(
             session => RouterReconnectHistory.IsClientTo(context.Session, session) || session is { Router.Role: RouterLinkRole.Extra, Blocked: not null }))
         {
@@ -186,7 +187,10 @@ internal static class ClientCommands
         }
     }
 
-    /// <summary>Whether the request is CLIENT LIST ID with only ids and no other filter. As in Redis, this form lists the clients in the order given and has its own error messages.</summary>
+    /// <summary>
+    /// Whether the request is CLIENT LIST ID with only ids and no other filter. As in Redis, this form lists the clients in the order given and has its own
+    /// error messages.
+    /// </summary>
     private static bool ListsOnlyIds(CommandContext context)
     {
         bool isOnlyIds = context.Args.Count > 3 && context.IsWord(2, "ID"u8);

@@ -32,7 +32,8 @@ internal static class ClientKillCommand
 
         ClientSession own = context.Session;
 
-        // After a role change, a sentinel sends CLIENT KILL so that clients look up the master again. Skip clients that find the master by themselves or already know this node's role, because closing them would lose their requests in flight.
+        // After a role change, a sentinel sends CLIENT KILL so that clients look up the master again. Skip clients that find the master by themselves or
+        // already know this node's role, because closing them would lose their requests in flight.
         context.Reply.Integer(Close(
             context,
             filter.WantsBlocked,

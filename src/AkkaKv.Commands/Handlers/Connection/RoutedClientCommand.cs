@@ -15,7 +15,8 @@ internal static class RoutedClientCommand
 
     public static void Run(CommandContext context)
     {
-        // Refuse the command if CLIENT was renamed with rename-command. A router must block CLIENT ROUTED from its own clients, and would not recognize it under another name.
+        // Refuse the command if CLIENT was renamed with rename-command. A router must block CLIENT ROUTED from its own clients, and would not recognize it
+        // under another name.
         if (!context.IsWord(0, "CLIENT"u8))
         {
             context.Reply.Error(ErrorText.Syntax);
@@ -34,7 +35,10 @@ internal static class RoutedClientCommand
         }
     }
 
-    /// <summary>CLIENT ROUTED id: marks the connection as a router's, and sets its client id, so that the router's client has the same id at every master. Only a master serves such a connection: a replica refuses its requests, and the router retries them at the next master.</summary>
+    /// <summary>
+    /// CLIENT ROUTED id: marks the connection as a router's, and sets its client id, so that the router's client has the same id at every master. Only a master
+    /// serves such a connection: a replica refuses its requests, and the router retries them at the next master.
+    /// </summary>
     private static void Introduce(CommandContext context)
     {
         if (context.Args.Count != 3)
@@ -78,7 +82,10 @@ internal static class RoutedClientCommand
         context.Reply.Bulk(context.Session.RouterChallenge);
     }
 
-    /// <summary>CLIENT ROUTED TRUST proof id address local-address age-ms: authenticates a router. An empty address means that many of the router's clients share the connection. The reply contains the node's run id, whether the client was deliberately disconnected, and whether the node is a replica.</summary>
+    /// <summary>
+    /// CLIENT ROUTED TRUST proof id address local-address age-ms: authenticates a router. An empty address means that many of the router's clients share the
+    /// connection. The reply contains the node's run id, whether the client was deliberately disconnected, and whether the node is a replica.
+    /// </summary>
     private static void Trust(CommandContext context)
     {
         (ClientSession session, CommandEngine engine, Arguments args) = (context.Session, context.Engine, context.Args);

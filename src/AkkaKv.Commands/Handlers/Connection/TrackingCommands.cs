@@ -195,7 +195,8 @@ internal static class TrackingCommands
             return false;
         }
 
-        // Accept an unknown REDIRECT id while a router restores its clients' state after a failover, because the client with that id may not have been restored on the new master yet.
+        // Accept an unknown REDIRECT id while a router restores its clients' state after a failover, because the client with that id may not have been restored
+        // on the new master yet.
         if (context.Engine.Sessions.Find(id) is null && context.Session.Router is not { IsReplaying: true })
         {
             context.Reply.Error("ERR The client ID you want redirect to does not exist"u8);

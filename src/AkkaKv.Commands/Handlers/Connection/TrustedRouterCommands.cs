@@ -13,7 +13,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
-/// <summary>The CLIENT ROUTED subcommands that a router uses to maintain its clients' state on this node. The router must know the cluster's secret; the connection's user needs no ACL permission for them.</summary>
+/// <summary>
+/// The CLIENT ROUTED subcommands that a router uses to maintain its clients' state on this node. The router must know the cluster's secret; the connection's
+/// user needs no ACL permission for them.
+/// </summary>
 internal static class TrustedRouterCommands
 {
     private const int FirstArgument = 3;
@@ -63,7 +66,10 @@ internal static class TrustedRouterCommands
         return true;
     }
 
-    /// <summary>CLIENT ROUTED USER name age-ms PASSWORD|NOPASS: logs the connection in as a user that the router's client authenticated as age-ms ago. As in Redis, a password change since then does not invalidate the login.</summary>
+    /// <summary>
+    /// CLIENT ROUTED USER name age-ms PASSWORD|NOPASS: logs the connection in as a user that the router's client authenticated as age-ms ago. As in Redis, a
+    /// password change since then does not invalidate the login.
+    /// </summary>
     private static void LogIn(CommandContext context)
     {
         string name = AclText.Of(context.Args[FirstArgument]);
@@ -72,7 +78,8 @@ internal static class TrustedRouterCommands
             return;
         }
 
-        // A shard that lost its passwords in a restart accepts any login. A login made there without a password must not give access to the other shards, where the user still has one.
+        // A shard that lost its passwords in a restart accepts any login. A login made there without a password must not give access to the other shards, where
+        // the user still has one.
         RouterReconnectHistory routers = context.Engine.Routers;
         bool isUnproven = context.IsWord(FirstArgument + 2, "NOPASS"u8) && !routers.HaveUsersChangedWithin(ageMs);
         if (context.Engine.Access.Find(name) is not { } user || routers.WasRemovedWithin(name, ageMs) || (isUnproven && !user.NeedsNoPassword))
@@ -116,7 +123,9 @@ internal static class TrustedRouterCommands
         return waits;
     }
 
-    /// <summary>CLIENT ROUTED DO <c>command</c>: runs the given command, which changes the connection's state. It runs at once, even inside a transaction.</summary>
+    /// <summary>
+    /// CLIENT ROUTED DO <c>command</c>: runs the given command, which changes the connection's state. It runs at once, even inside a transaction.
+    /// </summary>
     private static void Replay(CommandContext context, RouterLink link)
     {
         Arguments whole = context.Args;
@@ -138,7 +147,9 @@ internal static class TrustedRouterCommands
         }
     }
 
-    /// <summary>CLIENT ROUTED CHECK <c>command</c>: replies OK if the ACL allows the connection's user to run the given command. The command is not executed.</summary>
+    /// <summary>
+    /// CLIENT ROUTED CHECK <c>command</c>: replies OK if the ACL allows the connection's user to run the given command. The command is not executed.
+    /// </summary>
     private static void Check(CommandContext context)
     {
         Arguments request = context.Args.From(FirstArgument);
@@ -160,7 +171,9 @@ internal static class TrustedRouterCommands
         }
     }
 
-    /// <summary>CLIENT ROUTED SCRIPT text: caches a script that a client has loaded on another shard. The script is sent to replicas only when it is called.</summary>
+    /// <summary>
+    /// CLIENT ROUTED SCRIPT text: caches a script that a client has loaded on another shard. The script is sent to replicas only when it is called.
+    /// </summary>
     private static void LoadScript(CommandContext context)
     {
         if (context.IsInScript)
@@ -197,7 +210,11 @@ internal static class TrustedRouterCommands
         context.Reply.Id(entry.Exists && entry.Type == DataType.Stream ? context.Database.ReadStream(entry).LastId : StreamId.Min);
     }
 
-    /// <summary>CLIENT ROUTED REPORT [id command]…: a router reports that the listed clients have been active on other connections, with each one's last command. The reply contains the settings that the router must apply to its clients, followed by flags that describe this master's ACL rules and say whether it serves reads and writes.</summary>
+    /// <summary>
+    /// CLIENT ROUTED REPORT [id command]…: a router reports that the listed clients have been active on other connections, with each one's last command. The
+    /// reply contains the settings that the router must apply to its clients, followed by flags that describe this master's ACL rules and say whether it serves
+    /// reads and writes.
+    /// </summary>
     private static void Report(CommandContext context)
     {
         CommandEngine engine = context.Engine;

@@ -163,7 +163,10 @@ internal static class CountMinCommands
         return true;
     }
 
-    /// <summary>Looks up the source sketches of CMS.MERGE. A lookup that deletes an expired key invalidates the entries found before it, but this is safe because the missing key also fails the command.</summary>
+    /// <summary>
+    /// Looks up the source sketches of CMS.MERGE. A lookup that deletes an expired key invalidates the entries found before it, but this is safe because the
+    /// missing key also fails the command.
+    /// </summary>
     private static bool TryFindSources(CommandContext context, CountMinView target, int weightsAt, Span<WeightedSketch> sources)
     {
         for (int index = 0; index < sources.Length; index++)

@@ -150,7 +150,10 @@ internal static class CuckooChangeCommands
         return false;
     }
 
-    /// <summary>Opens or creates the cuckoo filter for an insert command. As in Redis, cf-max-expansions is checked once per command, and a filter at that limit rejects the command even if the items would fit.</summary>
+    /// <summary>
+    /// Opens or creates the cuckoo filter for an insert command. As in Redis, cf-max-expansions is checked once per command, and a filter at that limit rejects
+    /// the command even if the items would fit.
+    /// </summary>
     private static bool TryOpen(CommandContext context, long? capacity, bool mustExist, out CuckooEditor filter, out bool isNew)
     {
         (filter, isNew) = (default, false);

@@ -16,7 +16,10 @@ internal static class ProbabilisticFilterHelpers
     public static bool TryReadExisting(CommandContext context, DataType type, out Entry entry) =>
         context.TryRead(context.Args[1], type, out entry) && (entry.Exists || Refuse(context, NotFound));
 
-    /// <summary>Checks that the command's key does not exist, so that a Bloom or cuckoo filter can be created there. If it exists, writes an error reply and returns false.</summary>
+    /// <summary>
+    /// Checks that the command's key does not exist, so that a Bloom or cuckoo filter can be created there. If it exists, writes an error reply and returns
+    /// false.
+    /// </summary>
     public static bool IsKeyFree(CommandContext context, DataType type) =>
         context.TryWrite(context.Args[1], type, out Entry entry) && (!entry.Exists || Refuse(context, KeyExists));
 
@@ -27,7 +30,10 @@ internal static class ProbabilisticFilterHelpers
         return false;
     }
 
-    /// <summary>Reports the key of a new Bloom or cuckoo filter as modified, and sends replicas the filter's header instead of the original command. That command takes some parameters from server settings, which may differ on replicas.</summary>
+    /// <summary>
+    /// Reports the key of a new Bloom or cuckoo filter as modified, and sends replicas the filter's header instead of the original command. That command takes
+    /// some parameters from server settings, which may differ on replicas.
+    /// </summary>
     public static void Created(CommandContext context, ReadOnlySpan<byte> loadCommand, ReadOnlySpan<byte> header)
     {
         context.SignalModified(context.Args[1]);
@@ -38,7 +44,10 @@ internal static class ProbabilisticFilterHelpers
         context.PropagateArgument(header);
     }
 
-    /// <summary>Sends replicas an insert command for the Bloom or cuckoo filter instead of the running command. It carries the items in the arguments from <paramref name="first"/> up to, but not including, <paramref name="end"/>.</summary>
+    /// <summary>
+    /// Sends replicas an insert command for the Bloom or cuckoo filter instead of the running command. It carries the items in the arguments from
+    /// <paramref name="first"/> up to, but not including, <paramref name="end"/>.
+    /// </summary>
     public static void PropagateItems(CommandContext context, ReadOnlySpan<byte> insertCommand, int first, int end)
     {
         context.PropagateInstead(4 + end - first);

@@ -18,7 +18,8 @@ internal static class GeoSearch
         int last = 0;
         for (int i = 0; i < cells.Length && !(limit > 0 && matches.Count >= limit); i++)
         {
-            // With a large search area, neighbouring geohash cells can be identical, so skip duplicates. As in Redis, a cell is compared only with the last cell scanned, and never with the center cell.
+            // With a large search area, neighbouring geohash cells can be identical, so skip duplicates. As in Redis, a cell is compared only with the last
+            // cell scanned, and never with the center cell.
             if (cells[i].IsNone || (last > 0 && cells[i] == cells[last]))
             {
                 continue;
@@ -44,7 +45,10 @@ internal static class GeoSearch
         return matches;
     }
 
-    /// <summary>Sorts the matches of a geo search by distance and returns the first <paramref name="wanted"/>. Matches at equal distances keep their order if all matches are returned; otherwise their order is whatever <see cref="PartialSort"/> leaves.</summary>
+    /// <summary>
+    /// Sorts the matches of a geo search by distance and returns the first <paramref name="wanted"/>. Matches at equal distances keep their order if all
+    /// matches are returned; otherwise their order is whatever <see cref="PartialSort"/> leaves.
+    /// </summary>
     public static IEnumerable<GeoMatch> Sort(List<GeoMatch> matches, GeoOrder order, int wanted)
     {
         if (order == GeoOrder.None || wanted == 0)

@@ -109,7 +109,8 @@ internal sealed class GeoSearchRequest
             case GeoSearchForm.RadiusByMember:
                 next = 5;
 
-                // If the key does not exist, skip the center member and the radius, because the member cannot be looked up. The options are still parsed, because they determine the reply.
+                // If the key does not exist, skip the center member and the radius, because the member cannot be looked up. The options are still parsed,
+                // because they determine the reply.
                 return !Entry.Exists || (TryReadMember(2) && _context.TryReadCircle(3, ref _shape));
             case GeoSearchForm.SearchStore:
                 StoreIndex = 1;

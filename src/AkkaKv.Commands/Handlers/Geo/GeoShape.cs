@@ -45,7 +45,10 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
         return true;
     }
 
-    /// <summary>Returns nine geohash cells that cover the search area, the center cell first; unneeded cells are empty. The cells are in Redis's order, because that determines the order of unsorted results.</summary>
+    /// <summary>
+    /// Returns nine geohash cells that cover the search area, the center cell first; unneeded cells are empty. The cells are in Redis's order, because that
+    /// determines the order of unsorted results.
+    /// </summary>
     public GeoCell[] Cover()
     {
         GeoBounds bounds = Polygon?.Bounds ?? Bounds();

@@ -52,7 +52,9 @@ internal sealed class ChangedFields(CommandContext context)
         }
     }
 
-    /// <summary>Finishes a command that removed hash fields: signals the change, publishes the keyspace events, and deletes the key if the hash is now empty.</summary>
+    /// <summary>
+    /// Finishes a command that removed hash fields: signals the change, publishes the keyspace events, and deletes the key if the hash is now empty.
+    /// </summary>
     public void EndRemoval(bool isEmptied)
     {
         End("hdel"u8);

@@ -40,7 +40,8 @@ internal static class FieldCounterCommands
         Store(context, key, entry, digits[..length], "hincrby"u8);
         context.Reply.Integer(sum);
 
-        // If the field has an expiry, propagate the resulting value instead of HINCRBY. If Redis 8.8 replayed HINCRBY from a file after the field's expiry time, it would restart the counter from 0 and drop the expiry.
+        // If the field has an expiry, propagate the resulting value instead of HINCRBY. If Redis 8.8 replayed HINCRBY from a file after the field's expiry
+        // time, it would restart the counter from 0 and drop the expiry.
         if (expireAtMs != Database.NoExpiry)
         {
             DeterministicPropagation.SetField(context, key, field, digits[..length], expireAtMs);

@@ -106,7 +106,8 @@ internal static class FieldExpireCommands
             return;
         }
 
-        // Propagate only the first condition (NX, XX, GT or LT), because Redis 7.4 accepts just one, before FIELDS. Omitting the others is safe, because only the hash fields that met them all are propagated.
+        // Propagate only the first condition (NX, XX, GT or LT), because Redis 7.4 accepts just one, before FIELDS. Omitting the others is safe, because only
+        // the hash fields that met them all are propagated.
         changed.End("hexpire"u8);
         changed.PropagateExpiry(expireAtMs, condition: context.IsWord(3, "FIELDS"u8) ? default : context.Args[3]);
     }

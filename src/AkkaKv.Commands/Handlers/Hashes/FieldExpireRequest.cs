@@ -21,7 +21,8 @@ internal readonly record struct FieldExpireRequest(ExpiryConditions Conditions, 
             return true;
         }
 
-        // Redis 7.4 requires a fixed argument order and reports the first argument that is out of place. Unless replies follow Redis 8, that error takes precedence over ours.
+        // Redis 7.4 requires a fixed argument order and reports the first argument that is out of place. Unless replies follow Redis 8, that error takes
+        // precedence over ours.
         int fieldsAt = ConditionAt(context, FirstOption) == ExpiryConditions.None ? FirstOption : FirstOption + 1;
         if (context.Settings.RepliesAsRedis8 || HashFieldListParser.TryRead(context, fieldsAt, NoCount, out _))
         {

@@ -30,7 +30,8 @@ internal static class FieldExpiryArgument
             return true;
         }
 
-        // Valkey allows field expiry times after the year 4199, which is our limit. Cap such a time instead of refusing a write that a Valkey master has replicated.
+        // Valkey allows field expiry times after the year 4199, which is our limit. Cap such a time instead of refusing a write that a Valkey master has
+        // replicated.
         if (context.IsReplicated)
         {
             expireAtMs = LatestMs;

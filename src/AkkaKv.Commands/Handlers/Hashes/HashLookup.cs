@@ -26,7 +26,11 @@ internal static class HashLookup
         return true;
     }
 
-    /// <summary>Removes the expired hash fields that the command names, at argument <paramref name="first"/> and every <paramref name="step"/> arguments after it. The key lookup removes only a limited number of expired fields, and a replica replaying the command must not see a field that the master treated as gone. Returns the key's updated entry; the key may no longer exist.</summary>
+    /// <summary>
+    /// Removes the expired hash fields that the command names, at argument <paramref name="first"/> and every <paramref name="step"/> arguments after it. The
+    /// key lookup removes only a limited number of expired fields, and a replica replaying the command must not see a field that the master treated as gone.
+    /// Returns the key's updated entry; the key may no longer exist.
+    /// </summary>
     public static Entry DropExpiredFields(this CommandContext context, ReadOnlySpan<byte> key, Entry entry, int first, int step)
     {
         if (!entry.Exists || !entry.HasExpiringFields || context.IgnoresExpiry || !context.MayExpire(key)

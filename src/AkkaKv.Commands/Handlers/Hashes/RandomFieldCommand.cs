@@ -8,7 +8,8 @@ namespace AkkaKv.Commands.Handlers.Hashes;
 /// <summary>HRANDFIELD key [count [WITHVALUES]]: with a negative count the same field may come more than once.</summary>
 internal static class RandomFieldCommand
 {
-    // If HRANDFIELD asks for more than the hash's size divided by this number, one pass over the hash is cheaper than picking random fields until enough distinct ones are found.
+    // If HRANDFIELD asks for more than the hash's size divided by this number, one pass over the hash is cheaper than picking random fields until enough
+    // distinct ones are found.
     private const int WalkFromPart = 3;
 
     public static void Execute(CommandContext context)
@@ -82,7 +83,9 @@ internal static class RandomFieldCommand
         }
     }
 
-    /// <summary>Picks random hash fields in one pass by selection sampling: each field is chosen with probability (fields still wanted) / (fields not yet visited).</summary>
+    /// <summary>
+    /// Picks random hash fields in one pass by selection sampling: each field is chosen with probability (fields still wanted) / (fields not yet visited).
+    /// </summary>
     private static void WriteByWalk(CommandContext context, HashView hash, long wanted, bool withValues)
     {
         long left = hash.Count;

@@ -80,7 +80,10 @@ internal static class SetWithExpiryCommand
 
     private static bool Holds(ExistenceCondition wanted, bool exists) => wanted != (exists ? ExistenceCondition.Absent : ExistenceCondition.Present);
 
-    /// <summary>Removes the fields of an HSETEX whose expiry time is already in the past. Keyspace notifications report the fields as set and then removed, but only the removal is propagated.</summary>
+    /// <summary>
+    /// Removes the fields of an HSETEX whose expiry time is already in the past. Keyspace notifications report the fields as set and then removed, but only the
+    /// removal is propagated.
+    /// </summary>
     private static void Remove(CommandContext context, HashFieldCommandOptions options, HashEditor hash, ChangedFields changed)
     {
         for (int i = options.First; i < options.End && hash.View.Count > 0; i += 2)
@@ -92,7 +95,9 @@ internal static class SetWithExpiryCommand
         changed.EndRemoval(isEmptied: hash.View.Count == 0);
     }
 
-    /// <summary>Propagates HSETEX as HSET. Because HSET clears the expiry of the fields that it sets, the expiry times preserved by KEEPTTL are propagated after it.</summary>
+    /// <summary>
+    /// Propagates HSETEX as HSET. Because HSET clears the expiry of the fields that it sets, the expiry times preserved by KEEPTTL are propagated after it.
+    /// </summary>
     private static void PropagateValues(CommandContext context, HashFieldCommandOptions options, HashEditor hash)
     {
         ReadOnlySpan<byte> key = context.Args[1];

@@ -39,7 +39,9 @@ internal ref struct HyperLogLogEditor
         return new HyperLogLogEditor(context, key, value);
     }
 
-    /// <summary>Raises a HyperLogLog register to at least <paramref name="value"/>. The sparse encoding is converted to the dense one in the same cases as in Redis.</summary>
+    /// <summary>
+    /// Raises a HyperLogLog register to at least <paramref name="value"/>. The sparse encoding is converted to the dense one in the same cases as in Redis.
+    /// </summary>
     public RegisterUpdateResult Raise(int register, byte value)
     {
         if (HyperLogLogFormat.IsDense(_buffer))

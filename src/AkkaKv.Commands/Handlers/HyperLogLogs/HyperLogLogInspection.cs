@@ -9,7 +9,8 @@ internal static class HyperLogLogInspection
 {
     private const int SelfTestElements = 100_000;
 
-    // The relative error that PFSELFTEST tolerates: six times the HyperLogLog standard error of 1.04 / sqrt(16384), which a correct implementation does not exceed.
+    // The relative error that PFSELFTEST tolerates: six times the HyperLogLog standard error of 1.04 / sqrt(16384), which a correct implementation does not
+    // exceed.
     private const double SelfTestTolerance = 6 * 0.008125;
 
     /// <summary>PFDEBUG GETREG|DECODE|ENCODING|TODENSE key, and PFDEBUG SIMD ON|OFF.</summary>
@@ -111,7 +112,10 @@ internal static class HyperLogLogInspection
         context.Reply.Ok();
     }
 
-    /// <summary>Implements PFDEBUG SIMD ON|OFF. In Redis it switches between two HyperLogLog implementations that give the same results. AkkaKv has only one, so the command has no effect.</summary>
+    /// <summary>
+    /// Implements PFDEBUG SIMD ON|OFF. In Redis it switches between two HyperLogLog implementations that give the same results. AkkaKv has only one, so the
+    /// command has no effect.
+    /// </summary>
     private static void SwitchSimd(CommandContext context)
     {
         if (context.IsWord(2, "on"u8))
@@ -154,7 +158,9 @@ internal static class HyperLogLogInspection
         return Math.Abs(estimate - added) > Math.Ceiling(added * SelfTestTolerance) ? $"Too big an error: estimate {estimate}" : null;
     }
 
-    /// <summary>Converts a HyperLogLog to the dense encoding and propagates the conversion to the replicas. On failure, writes the error reply and returns false.</summary>
+    /// <summary>
+    /// Converts a HyperLogLog to the dense encoding and propagates the conversion to the replicas. On failure, writes the error reply and returns false.
+    /// </summary>
     private static bool MakeDense(CommandContext context, ref HyperLogLogEditor editor, bool isDense)
     {
         if (!editor.TryMakeDense())
@@ -176,7 +182,10 @@ internal static class HyperLogLogInspection
         }
     }
 
-    /// <summary>Formats the runs of a sparse HyperLogLog as text: z:length for a short run of zeros, Z:length for a long one, and v:value,length for a run of another value.</summary>
+    /// <summary>
+    /// Formats the runs of a sparse HyperLogLog as text: z:length for a short run of zeros, Z:length for a long one, and v:value,length for a run of another
+    /// value.
+    /// </summary>
     private static string Describe(ReadOnlySpan<byte> runs)
     {
         StringBuilder text = new();

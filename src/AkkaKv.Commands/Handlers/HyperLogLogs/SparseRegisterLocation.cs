@@ -7,7 +7,9 @@ namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 /// <param name="Run">The run of equal values in the sparse HyperLogLog that contains the register.</param>
 internal readonly record struct SparseRegisterLocation(int At, int Previous, int FirstRegister, SparseRegisterRun Run)
 {
-    /// <summary>Finds a register in a sparse HyperLogLog. Returns false if the run-length encoding is truncated, which means that the value is corrupt.</summary>
+    /// <summary>
+    /// Finds a register in a sparse HyperLogLog. Returns false if the run-length encoding is truncated, which means that the value is corrupt.
+    /// </summary>
     public static bool TryFind(ReadOnlySpan<byte> runs, int register, out SparseRegisterLocation position)
     {
         int at = 0;

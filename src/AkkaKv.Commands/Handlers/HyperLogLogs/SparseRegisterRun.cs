@@ -23,7 +23,9 @@ internal readonly record struct SparseRegisterRun(int Size, int Length, byte Val
     private const byte ValueFlag = 0x80;
     private const byte LongZerosFlag = 0x40;
 
-    /// <summary>Decodes the run of equal registers at an offset in a sparse HyperLogLog. If a two-byte run is truncated, its missing second byte is read as zero.</summary>
+    /// <summary>
+    /// Decodes the run of equal registers at an offset in a sparse HyperLogLog. If a two-byte run is truncated, its missing second byte is read as zero.
+    /// </summary>
     public static SparseRegisterRun Read(ReadOnlySpan<byte> bytes, int at)
     {
         byte first = bytes[at];
@@ -60,7 +62,9 @@ internal readonly record struct SparseRegisterRun(int Size, int Length, byte Val
         return 2;
     }
 
-    /// <summary>Encodes a run of <paramref name="length"/> (at most 4) equal, nonzero registers of a sparse HyperLogLog. Returns the bytes written, 0 for an empty run.</summary>
+    /// <summary>
+    /// Encodes a run of <paramref name="length"/> (at most 4) equal, nonzero registers of a sparse HyperLogLog. Returns the bytes written, 0 for an empty run.
+    /// </summary>
     public static int WriteValue(Span<byte> bytes, int value, int length)
     {
         if (length == 0)

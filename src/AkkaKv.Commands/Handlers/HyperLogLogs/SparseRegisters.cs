@@ -1,6 +1,9 @@
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
-/// <summary>The sparse encoding of a HyperLogLog with few elements, which stores its registers as runs of equal values (<see cref="SparseRegisterRun"/>). Runs are split and merged exactly as in Redis, so the same elements give the same bytes. The methods work on the bytes after the header.</summary>
+/// <summary>
+/// The sparse encoding of a HyperLogLog with few elements, which stores its registers as runs of equal values (<see cref="SparseRegisterRun"/>). Runs are split
+/// and merged exactly as in Redis, so the same elements give the same bytes. The methods work on the bytes after the header.
+/// </summary>
 internal static class SparseRegisters
 {
     /// <summary>The size in bytes of an empty HyperLogLog's sparse registers.</summary>
@@ -21,7 +24,11 @@ internal static class SparseRegisters
     /// <summary>Writes the sparse registers of an empty HyperLogLog.</summary>
     public static void WriteEmpty(Span<byte> runs) => SparseRegisterRun.WriteZeros(runs, HyperLogLogFormat.RegisterCount);
 
-    /// <summary>Raises the HyperLogLog register at <paramref name="position"/> to the higher <paramref name="value"/>, and returns the new length of the sparse encoding. If that would exceed <paramref name="maxLength"/>, changes nothing and returns -1; the HyperLogLog must then be converted to the dense encoding.</summary>
+    /// <summary>
+    /// Raises the HyperLogLog register at <paramref name="position"/> to the higher <paramref name="value"/>, and returns the new length of the sparse
+    /// encoding. If that would exceed <paramref name="maxLength"/>, changes nothing and returns -1; the HyperLogLog must then be converted to the dense
+    /// encoding.
+    /// </summary>
     /// <param name="buffer">The run-length encoded registers, followed by <see cref="MaxGrowth"/> spare bytes.</param>
     /// <param name="length">The current length of the encoded runs in bytes.</param>
     /// <param name="position">Where the register is in the run-length encoding of the HyperLogLog.</param>
@@ -49,7 +56,10 @@ internal static class SparseRegisters
         return Join(buffer, length + growth, position.Previous);
     }
 
-    /// <summary>Converts a sparse HyperLogLog's registers to the dense encoding in <paramref name="dense"/>, which must be zeroed. Returns false if the sparse runs do not cover all registers exactly.</summary>
+    /// <summary>
+    /// Converts a sparse HyperLogLog's registers to the dense encoding in <paramref name="dense"/>, which must be zeroed. Returns false if the sparse runs do
+    /// not cover all registers exactly.
+    /// </summary>
     public static bool TryWriteDense(ReadOnlySpan<byte> runs, Span<byte> dense)
     {
         int register = 0;
@@ -73,7 +83,10 @@ internal static class SparseRegisters
         return register == HyperLogLogFormat.RegisterCount;
     }
 
-    /// <summary>Merges a sparse HyperLogLog into <paramref name="maxima"/> (one byte per register), keeping the greater value of each register. Returns false unless the sparse runs cover all registers exactly.</summary>
+    /// <summary>
+    /// Merges a sparse HyperLogLog into <paramref name="maxima"/> (one byte per register), keeping the greater value of each register. Returns false unless the
+    /// sparse runs cover all registers exactly.
+    /// </summary>
     public static bool TryMergeInto(ReadOnlySpan<byte> runs, Span<byte> maxima)
     {
         int register = 0;
@@ -115,7 +128,10 @@ internal static class SparseRegisters
     private static int WriteRun(Span<byte> bytes, byte value, int length) =>
         value == 0 ? SparseRegisterRun.WriteZeros(bytes, length) : SparseRegisterRun.WriteValue(bytes, value, length);
 
-    /// <summary>Merges adjacent runs of HyperLogLog registers with equal values near a changed register, up to the maximum run length. Returns the new length of the encoding in bytes.</summary>
+    /// <summary>
+    /// Merges adjacent runs of HyperLogLog registers with equal values near a changed register, up to the maximum run length. Returns the new length of the
+    /// encoding in bytes.
+    /// </summary>
     private static int Join(Span<byte> runs, int length, int from)
     {
         int at = from;

@@ -128,7 +128,10 @@ internal static class CommandDescription
         _ => group.ToString().ToLowerInvariant(),
     };
 
-    /// <summary>Returns the argument position of a command's last key; a negative position counts from the end. Adjacent key specifications, as in RENAME and BITOP, are treated as one range.</summary>
+    /// <summary>
+    /// Returns the argument position of a command's last key; a negative position counts from the end. Adjacent key specifications, as in RENAME and BITOP, are
+    /// treated as one range.
+    /// </summary>
     private static int LastOfAll(CommandRow row, int begin, int lastFromBegin)
     {
         int last = lastFromBegin < 0 ? lastFromBegin : begin + lastFromBegin;

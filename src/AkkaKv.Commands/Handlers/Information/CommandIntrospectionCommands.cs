@@ -31,7 +31,10 @@ internal static class CommandIntrospectionCommands
         }
     }
 
-    /// <summary>When emulating Redis 7.0, answers COMMAND GETKEYS or GETKEYSANDFLAGS with an arity error if the command in question has no arguments. Returns whether it did.</summary>
+    /// <summary>
+    /// When emulating Redis 7.0, answers COMMAND GETKEYS or GETKEYSANDFLAGS with an arity error if the command in question has no arguments. Returns whether it
+    /// did.
+    /// </summary>
     private static bool RefusesBareName(CommandContext context)
     {
         bool refuses = context.Args.Count == 3 && !context.Settings.RepliesAsRedis8;

@@ -7,7 +7,10 @@ namespace AkkaKv.Commands.Handlers.Information;
 /// <summary>INFO's fields on ports and certificates.</summary>
 internal static class ListenerInfo
 {
-    /// <summary>Writes INFO's listener fields. As in Redis, TCP is always listener0, the Unix socket listener1 and TLS listener2, and the addresses are shown as configured.</summary>
+    /// <summary>
+    /// Writes INFO's listener fields. As in Redis, TCP is always listener0, the Unix socket listener1 and TLS listener2, and the addresses are shown as
+    /// configured.
+    /// </summary>
     public static void WriteListeners(ServerSettings settings, InfoText text)
     {
         string addresses = string.Concat(settings.Get(Setting.Bind).Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(address => $",bind={address}"));
@@ -27,7 +30,10 @@ internal static class ListenerInfo
         }
     }
 
-    /// <summary>Writes INFO's TLS section, which describes the certificates as Valkey does. A node without certificates omits it, so that its INFO has the same sections as Redis's.</summary>
+    /// <summary>
+    /// Writes INFO's TLS section, which describes the certificates as Valkey does. A node without certificates omits it, so that its INFO has the same sections
+    /// as Redis's.
+    /// </summary>
     public static void WriteCertificates(CommandContext context, InfoText text)
     {
         TlsFacts facts = context.Engine.Server.Certificates;

@@ -23,7 +23,8 @@ internal static class ReplicationInfo
         {
             text.Field("min_slaves_good_slaves", context.Engine.Replication.CountReplicasWithin(settings.MinReplicasMaxLagSeconds));
 
-            // Redis has no min_replicas_to_write field, so write it only if it is above 1. The presence of min_slaves_good_slaves already implies a value of at least 1.
+            // Redis has no min_replicas_to_write field, so write it only if it is above 1. The presence of min_slaves_good_slaves already implies a value of at
+            // least 1.
             if (settings.MinReplicasToWrite > 1)
             {
                 text.Field("min_replicas_to_write", settings.MinReplicasToWrite);

@@ -89,7 +89,10 @@ internal static class ServerInfo
         WritePause(engine.Pause, context.NowMs, text);
     }
 
-    /// <summary>Writes Valkey's INFO fields about paused clients. A master that pauses writes while it waits for its lease is reported as being in a failover. Neither of those two pauses has a known end time.</summary>
+    /// <summary>
+    /// Writes Valkey's INFO fields about paused clients. A master that pauses writes while it waits for its lease is reported as being in a failover. Neither
+    /// of those two pauses has a known end time.
+    /// </summary>
     private static void WritePause(PauseState pause, long nowMs, InfoText text)
     {
         long remainingMs = pause.RemainingMs(nowMs);
@@ -167,7 +170,10 @@ internal static class ServerInfo
         text.Fraction("used_cpu_user_children", 0, 6);
     }
 
-    /// <summary>Writes INFO's Modules section. Routers of earlier releases disconnect a client if a shard's INFO repeats a field name, so in a sharded cluster the <c>module</c> fields sent to a router are numbered. The router removes the numbers.</summary>
+    /// <summary>
+    /// Writes INFO's Modules section. Routers of earlier releases disconnect a client if a shard's INFO repeats a field name, so in a sharded cluster the
+    /// <c>module</c> fields sent to a router are numbered. The router removes the numbers.
+    /// </summary>
     public static void WriteModules(CommandContext context, InfoText text)
     {
         text.Section("Modules");

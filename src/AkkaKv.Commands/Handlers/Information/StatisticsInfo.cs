@@ -87,7 +87,8 @@ internal static class StatisticsInfo
         text.Field("gc_pause_total_usec", (long)counters.CollectionPauses.TotalMicroseconds);
         text.Field("gc_pause_max_usec", (long)statistics.LongestCollectionPause.TotalMicroseconds);
 
-        // Two INFO fields that Redis lacks: the longest wall-clock time and the longest CPU time that the keyspace has spent on one message. All clients wait during that time.
+        // Two INFO fields that Redis lacks: the longest wall-clock time and the longest CPU time that the keyspace has spent on one message. All clients wait
+        // during that time.
         text.Field("turn_max_usec", (long)statistics.LongestTurn.TotalMicroseconds);
         text.Field("turn_max_cpu_usec", (long)statistics.LongestTurnProcessorTime.TotalMicroseconds);
     }

@@ -66,7 +66,10 @@ internal static class ArrayCommands
     /// <summary>Clamps an index to a JSON array's bounds; 0 for an empty array. A negative index counts from the end.</summary>
     public static int Clamp(long index, int count) => (int)Math.Max(0, index < 0 ? index + count : Math.Min(index, count - 1));
 
-    /// <summary>Opens a JSON document for editing and counts the arrays that the path selects. Their elements are charged to the command's work budget, because a path may select the same long array many times.</summary>
+    /// <summary>
+    /// Opens a JSON document for editing and counts the arrays that the path selects. Their elements are charged to the command's work budget, because a path
+    /// may select the same long array many times.
+    /// </summary>
     public static bool TryOpen(in JsonRequest request, ReadOnlySpan<byte> path, out JsonEditor editor, out int arrays)
     {
         arrays = 0;

@@ -24,7 +24,8 @@ internal static class ArrayPopCommand
         // RedisJSON treats a non-integer index as the last element.
         long index = path + 1 < context.Args.Count && DecimalNumber.TryParse(context.Args[path + 1], out long given) ? given : -1;
 
-        // Buffer the JSON text of the popped elements, because they are removed in a different order than the reply lists them. The buffer never exceeds the size of the document.
+        // Buffer the JSON text of the popped elements, because they are removed in a different order than the reply lists them. The buffer never exceeds the
+        // size of the document.
         Span<long> results = request.NewResults();
         foreach (int match in request.Matches.InEditOrder())
         {

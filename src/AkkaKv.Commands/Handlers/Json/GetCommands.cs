@@ -173,7 +173,9 @@ internal static class GetCommands
         return true;
     }
 
-    /// <summary>Writes JSON.GET's reply for several paths: an object with one member per path. The legacy reply format is used only if all paths have the legacy syntax.</summary>
+    /// <summary>
+    /// Writes JSON.GET's reply for several paths: an object with one member per path. The legacy reply format is used only if all paths have the legacy syntax.
+    /// </summary>
     private static bool TryWriteObject(in JsonRequest request, scoped ReadOnlySpan<int> paths, JsonWriter writer, in JsonFormat layout)
     {
         bool areLegacy = true;

@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.Json.Paths;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
-/// <summary>The JSON commands that report a property, such as the type or length, of each value that a path matches. For a JSONPath the reply is an array, with null for each match of the wrong type. For a legacy path it is the property of the first match; if nothing matches, the reply depends on the command.</summary>
+/// <summary>
+/// The JSON commands that report a property, such as the type or length, of each value that a path matches. For a JSONPath the reply is an array, with null for
+/// each match of the wrong type. For a legacy path it is the property of the first match; if nothing matches, the reply depends on the command.
+/// </summary>
 internal static class InspectionCommands
 {
     /// <summary>A JSON command is charged one unit of its work budget for this many bytes that it examines.</summary>

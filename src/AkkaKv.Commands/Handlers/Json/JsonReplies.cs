@@ -19,7 +19,10 @@ internal enum ReplyFormat
 /// <summary>Writes JSON values as native RESP types.</summary>
 internal static class JsonReplies
 {
-    /// <summary>Parses the case-sensitive argument of a JSON command's FORMAT option. <paramref name="text"/> is the keyword that selects JSON text in this command: STRING or STRINGS.</summary>
+    /// <summary>
+    /// Parses the case-sensitive argument of a JSON command's FORMAT option. <paramref name="text"/> is the keyword that selects JSON text in this command:
+    /// STRING or STRINGS.
+    /// </summary>
     public static bool TryReadFormat(in JsonRequest request, ReadOnlySpan<byte> word, ReadOnlySpan<byte> text, out ReplyFormat format)
     {
         format = word.SequenceEqual("EXPAND"u8) ? ReplyFormat.Expand : word.SequenceEqual("EXPAND1"u8) ? ReplyFormat.ExpandScalars : ReplyFormat.Text;
@@ -65,7 +68,10 @@ internal static class JsonReplies
         }
     }
 
-    /// <summary>Writes a JSON value in the format of JSON.RESP: an array or object becomes a RESP array whose first item is "[" or "{", and a boolean becomes the string "true" or "false".</summary>
+    /// <summary>
+    /// Writes a JSON value in the format of JSON.RESP: an array or object becomes a RESP array whose first item is "[" or "{", and a boolean becomes the string
+    /// "true" or "false".
+    /// </summary>
     public static void Bracketed(ReplyWriter reply, JsonValue value)
     {
         if (value.Kind == JsonKind.Boolean)

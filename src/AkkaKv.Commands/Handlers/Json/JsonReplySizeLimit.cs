@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Values.Json;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
-/// <summary>Limits the size of a JSON command's reply in proportion to the documents that it reads. Otherwise a short request could exhaust memory, through indentation or through paths that select a value many times. If the limit is exceeded, the partial reply is discarded.</summary>
+/// <summary>
+/// Limits the size of a JSON command's reply in proportion to the documents that it reads. Otherwise a short request could exhaust memory, through indentation
+/// or through paths that select a value many times. If the limit is exceeded, the partial reply is discarded.
+/// </summary>
 internal ref struct JsonReplySizeLimit(JsonRequest request)
 {
     public const long BytesBase = 32 * 1024 * 1024;
@@ -15,7 +18,9 @@ internal ref struct JsonReplySizeLimit(JsonRequest request)
 
     private readonly long BytesLeft => _bytesMax - (_request.Reply.Output.Length - _start);
 
-    /// <summary>Raises the reply size limit in proportion to one more JSON document. The total is capped, because a request can name the same document many times.</summary>
+    /// <summary>
+    /// Raises the reply size limit in proportion to one more JSON document. The total is capped, because a request can name the same document many times.
+    /// </summary>
     public void Add(Entry entry) => _bytesMax = Math.Min(_bytesMax + (_request.Context.Database.KnownJsonTextSize(entry) * BytesPerByte), JsonWriter.LengthMax);
 
     /// <summary>Begins writing a JSON text, which may be as long as the rest of the reply size limit allows.</summary>
@@ -38,7 +43,10 @@ internal ref struct JsonReplySizeLimit(JsonRequest request)
         return true;
     }
 
-    /// <summary>Whether to continue writing the JSON reply. False if its size limit was exceeded. Also false if the client's replies are suppressed, because discarded output would never reach the limit.</summary>
+    /// <summary>
+    /// Whether to continue writing the JSON reply. False if its size limit was exceeded. Also false if the client's replies are suppressed, because discarded
+    /// output would never reach the limit.
+    /// </summary>
     public readonly bool MayContinue() => !_request.Reply.Muted && (BytesLeft >= 0 || Refuse());
 
     /// <summary>Discards the part of the JSON reply written so far. Call it before any operation that may write an error reply.</summary>

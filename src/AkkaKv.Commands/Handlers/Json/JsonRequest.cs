@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
-/// <summary>Helper methods shared by the JSON commands. A method that returns false has already written the error reply. Disposing the struct resets the thread's JSON buffers.</summary>
+/// <summary>
+/// Helper methods shared by the JSON commands. A method that returns false has already written the error reply. Disposing the struct resets the thread's JSON
+/// buffers.
+/// </summary>
 internal readonly ref struct JsonRequest(CommandContext context)
 {
     /// <summary>The result for a path match whose JSON type the command does not apply to.</summary>
@@ -28,7 +31,8 @@ internal readonly ref struct JsonRequest(CommandContext context)
 
     public void Dispose()
     {
-        // An edit that was never signalled means that the command ran out of memory between two edits of the JSON document. Tell the engine, because this server's data now differ from its replicas'.
+        // An edit that was never signalled means that the command ran out of memory between two edits of the JSON document. Tell the engine, because this
+        // server's data now differ from its replicas'.
         if (Workspace.HasEdited)
         {
             Context.SignalChanged();
@@ -37,7 +41,10 @@ internal readonly ref struct JsonRequest(CommandContext context)
         Workspace.Reset();
     }
 
-    /// <summary>Records that the JSON document was edited. Call it after any edit that may be followed by another that can run out of memory, so that a partial change is still reported.</summary>
+    /// <summary>
+    /// Records that the JSON document was edited. Call it after any edit that may be followed by another that can run out of memory, so that a partial change
+    /// is still reported.
+    /// </summary>
     public void Edited() => Workspace.HasEdited = true;
 
     /// <summary>Writes an error reply and returns false.</summary>
@@ -104,7 +111,9 @@ internal readonly ref struct JsonRequest(CommandContext context)
         return true;
     }
 
-    /// <summary>Counts the JSON path's matches that have the given type. If the path uses the legacy syntax (no leading <c>$</c>), having no such match is an error.</summary>
+    /// <summary>
+    /// Counts the JSON path's matches that have the given type. If the path uses the legacy syntax (no leading <c>$</c>), having no such match is an error.
+    /// </summary>
     public bool TryCount(JsonKind kind, string error, out int count)
     {
         count = 0;
@@ -121,7 +130,9 @@ internal readonly ref struct JsonRequest(CommandContext context)
 
     public bool HasRoomFor(JsonEditor editor, long textSize) => (editor.HasRoomFor(textSize) || Fail(JsonErrors.TooLarge)) && HasMemoryFor(textSize);
 
-    /// <summary>Check the memory limit if the JSON path has several matches: a value copied to each of them can take far more memory than the request did.</summary>
+    /// <summary>
+    /// Check the memory limit if the JSON path has several matches: a value copied to each of them can take far more memory than the request did.
+    /// </summary>
     public bool HasMemoryFor(long textSize) => Matches.Count <= 1 || textSize <= 0 || LargeAllocationCheck.Allows(Context, textSize);
 
     /// <summary>Marks the JSON document at the given key argument as changed, and publishes its keyspace event.</summary>

@@ -28,7 +28,10 @@ internal enum SetCondition
 /// <summary>Determines where a value will be stored in a JSON document, before anything is changed.</summary>
 internal static class JsonSetPlanner
 {
-    /// <summary>Decides what setting a value at the JSON path will do, and checks the nesting limit wherever the value would be stored. Only a definite path (one that can match at most one location) can add an object member.</summary>
+    /// <summary>
+    /// Decides what setting a value at the JSON path will do, and checks the nesting limit wherever the value would be stored. Only a definite path (one that
+    /// can match at most one location) can add an object member.
+    /// </summary>
     public static bool TryMake(in JsonRequest request, Entry entry, JsonValue value, SetCondition condition, out JsonSetAction action)
     {
         action = JsonSetAction.None;
@@ -73,7 +76,9 @@ internal static class JsonSetPlanner
         return action == JsonSetAction.None ? 0 : name + (request.Matches.Count * value.TextSize);
     }
 
-    /// <summary>Adds the value as a new member of a JSON object (<see cref="JsonSetAction.Add"/>), unless the document would exceed a size or memory limit.</summary>
+    /// <summary>
+    /// Adds the value as a new member of a JSON object (<see cref="JsonSetAction.Add"/>), unless the document would exceed a size or memory limit.
+    /// </summary>
     public static bool TryAdd(in JsonRequest request, JsonEditor editor, JsonValue value)
     {
         if (!request.HasRoomFor(editor, GrowthOf(request, JsonSetAction.Add, value)))

@@ -36,7 +36,10 @@ internal static class MergeCommand
         SetCommand.Finish(request, action, "json.merge"u8);
     }
 
-    /// <summary>Applies a merge patch to each match of a JSON path, in path order. Patching one match may move or remove a later one, so the matches' locations are recorded by member name instead of by position.</summary>
+    /// <summary>
+    /// Applies a merge patch to each match of a JSON path, in path order. Patching one match may move or remove a later one, so the matches' locations are
+    /// recorded by member name instead of by position.
+    /// </summary>
     private static bool TryMergeMatches(in JsonRequest request, JsonEditor editor, JsonValue patch)
     {
         long growth = JsonSetPlanner.GrowthOf(request, JsonSetAction.Change, patch);

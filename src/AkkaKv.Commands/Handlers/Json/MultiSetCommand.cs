@@ -72,7 +72,10 @@ internal static class MultiSetCommand
 
     private static int KeyOf(int triplet) => 1 + (triplet * Width);
 
-    /// <summary>Validates each key-path-value triplet of JSON.MSET and records the locations that its path matches. The index at which each triplet's locations end is stored in <c>Workspace.Positions</c>.</summary>
+    /// <summary>
+    /// Validates each key-path-value triplet of JSON.MSET and records the locations that its path matches. The index at which each triplet's locations end is
+    /// stored in <c>Workspace.Positions</c>.
+    /// </summary>
     private static bool TryPlan(in JsonRequest request, Span<JsonValue> values, Span<long> actions, out long growth)
     {
         growth = 0;
@@ -91,7 +94,8 @@ internal static class MultiSetCommand
                 return false;
             }
 
-            // A key-path-value triplet that sets nothing is an error, except in a replicated JSON.MSET: Redis skips such a triplet and replies OK, so its replication stream may contain one.
+            // A key-path-value triplet that sets nothing is an error, except in a replicated JSON.MSET: Redis skips such a triplet and replies OK, so its
+            // replication stream may contain one.
             if (action == JsonSetAction.None && !request.Path.IsRoot && !request.Context.IsReplicated)
             {
                 return request.Fail(JsonErrors.NoParent);

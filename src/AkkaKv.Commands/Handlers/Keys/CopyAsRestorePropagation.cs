@@ -7,7 +7,8 @@ namespace AkkaKv.Commands.Handlers.Keys;
 /// <summary>Propagates a COPY as RESTORE if Redis cannot copy the value's type. A Redis replica would skip the COPY and still confirm it.</summary>
 internal static class CopyAsRestorePropagation
 {
-    // The size limit for a value whose COPY is propagated as RESTORE. It is half the maximum argument length, because the serialized form can be larger than the value.
+    // The size limit for a value whose COPY is propagated as RESTORE. It is half the maximum argument length, because the serialized form can be larger than
+    // the value.
     private const long ValueBytesMax = Database.MaxLength / 2;
 
     /// <summary>

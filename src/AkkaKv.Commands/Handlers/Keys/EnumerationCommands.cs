@@ -114,7 +114,10 @@ internal static class EnumerationCommands
         context.Reply.NullBulk();
     }
 
-    /// <summary>The time against which key expiry is checked. For the client that imports data in <c>import-mode</c>, no key counts as expired, because only that client can remove such keys and so must see them.</summary>
+    /// <summary>
+    /// The time against which key expiry is checked. For the client that imports data in <c>import-mode</c>, no key counts as expired, because only that client
+    /// can remove such keys and so must see them.
+    /// </summary>
     private static long ExpiryClockMs(CommandContext context) => context.Session.IsImportSource && context.Settings.ImportMode ? long.MinValue : context.NowMs;
 
     private static bool TryParseScanOptions(CommandContext context, ref KeyCollector collector, out long count)
@@ -168,7 +171,9 @@ internal static class EnumerationCommands
         /// <summary>The keys of other shards' slots, which are hidden from clients.</summary>
         public ForeignSlotKeys Foreign;
 
-        /// <summary>Collects the keys that match the pattern but have expired, so that they can be deleted after the scan. If null, such keys are only skipped.</summary>
+        /// <summary>
+        /// Collects the keys that match the pattern but have expired, so that they can be deleted after the scan. If null, such keys are only skipped.
+        /// </summary>
         public List<byte[]>? Expired;
 
         /// <summary>How many keys were visited.</summary>

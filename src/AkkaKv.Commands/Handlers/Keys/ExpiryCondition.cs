@@ -62,7 +62,9 @@ public static class ExpiryCondition
         return (conditions & Both) == Both ? "ERR GT and LT options at the same time are not compatible" : null;
     }
 
-    /// <summary>Whether the EXPIRE options allow changing a key's expiry from <paramref name="present"/> (-1: no expiry) to <paramref name="wanted"/>.</summary>
+    /// <summary>
+    /// Whether the EXPIRE options allow changing a key's expiry from <paramref name="present"/> (-1: no expiry) to <paramref name="wanted"/>.
+    /// </summary>
     public static bool Allows(this ExpiryConditions conditions, long present, long wanted)
     {
         bool has = present != -1;

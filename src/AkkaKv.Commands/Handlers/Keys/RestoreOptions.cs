@@ -55,7 +55,9 @@ internal readonly record struct RestoreOptions(bool Replace, bool IsAbsolute, lo
         return true;
     }
 
-    /// <summary>The restored key's LRU or LFU value, from RESTORE's IDLETIME or FREQ option. An option that does not match the eviction policy is ignored.</summary>
+    /// <summary>
+    /// The restored key's LRU or LFU value, from RESTORE's IDLETIME or FREQ option. An option that does not match the eviction policy is ignored.
+    /// </summary>
     public uint ClockAt(CommandContext context)
     {
         AccessClockConverter use = context.Engine.KeyUseAt(context.NowMs);

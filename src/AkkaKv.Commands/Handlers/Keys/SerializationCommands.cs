@@ -121,7 +121,10 @@ internal static class SerializationCommands
         context.NotifyOverwrite(context.Database, key, before);
     }
 
-    /// <summary>Propagates RESTORE with an absolute expiry time, so that replication delay does not extend the key's life, and with a payload that every replica can read. Redis and Valkey refuse each other's payload versions, and have no common format for a hash with expiring fields.</summary>
+    /// <summary>
+    /// Propagates RESTORE with an absolute expiry time, so that replication delay does not extend the key's life, and with a payload that every replica can
+    /// read. Redis and Valkey refuse each other's payload versions, and have no common format for a hash with expiring fields.
+    /// </summary>
     private static void Propagate(CommandContext context, Entry entry, RestoreOptions options)
     {
         bool isRelative = entry.ExpireAtMs != Database.NoExpiry && !options.IsAbsolute;

@@ -42,7 +42,8 @@ internal static class BlockingMoveCommands
             return MoveCommands.TryMove(context, from, to);
         }
 
-        // If the client may not block, as inside MULTI, reply with a null bulk string like LMOVE. A client that blocks and times out gets the usual timeout reply of blocking commands instead.
+        // If the client may not block, as inside MULTI, reply with a null bulk string like LMOVE. A client that blocks and times out gets the usual timeout
+        // reply of blocking commands instead.
         if (!context.TryWaitForKeys(new MoveWait(from, to), 1, 1, deadlineMs))
         {
             context.Reply.NullBulk();

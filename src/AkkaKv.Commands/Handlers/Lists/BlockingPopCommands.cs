@@ -50,7 +50,10 @@ internal static class BlockingPopCommands
         context.WaitForKeys(wait, 1, last - 1, deadlineMs);
     }
 
-    /// <summary>Finds the first of the command's keys that exists and returns its argument index in <paramref name="index"/>, or 0 if none exists. If that key is not a list, writes the error reply and returns true.</summary>
+    /// <summary>
+    /// Finds the first of the command's keys that exists and returns its argument index in <paramref name="index"/>, or 0 if none exists. If that key is not a
+    /// list, writes the error reply and returns true.
+    /// </summary>
     private static bool FailsToFindList(CommandContext context, int firstKey, int keyCount, out int index, out Entry entry)
     {
         index = 0;

@@ -92,7 +92,8 @@ internal static class ListEditCommands
             return;
         }
 
-        // Redis 8 refuses LREM with the smallest 64-bit count, which it cannot negate. A replica must still accept that count from an older master. To our own replicas it is propagated as 0, which also removes all matches.
+        // Redis 8 refuses LREM with the smallest 64-bit count, which it cannot negate. A replica must still accept that count from an older master. To our own
+        // replicas it is propagated as 0, which also removes all matches.
         if (count == long.MinValue && context.Settings.RepliesAsRedis8 && !context.IsReplicated)
         {
             context.Reply.Error(NotNegatable);

@@ -5,7 +5,9 @@ using AkkaKv.Keyspace.Values.Lists;
 
 namespace AkkaKv.Commands.Handlers.Lists;
 
-/// <summary>Pushes and pops elements at either end of a list, including the replies and keyspace events. Shared by the plain, multi-key and blocking list commands.</summary>
+/// <summary>
+/// Pushes and pops elements at either end of a list, including the replies and keyspace events. Shared by the plain, multi-key and blocking list commands.
+/// </summary>
 internal static class ListEndOperations
 {
     /// <summary>Pushes an element at the given end of a list.</summary>

@@ -155,7 +155,9 @@ internal static class PositionCommand
             _array = options.Count >= 0 ? reply.BeginArray() : default;
         }
 
-        /// <summary>Handles a list element that matches LPOS's argument, writing its index unless RANK skips it. Returns true if no more matches are needed.</summary>
+        /// <summary>
+        /// Handles a list element that matches LPOS's argument, writing its index unless RANK skips it. Returns true if no more matches are needed.
+        /// </summary>
         public bool Ends(long index)
         {
             if (_skipped > 0)

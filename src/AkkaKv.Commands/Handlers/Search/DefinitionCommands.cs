@@ -99,7 +99,9 @@ internal static class DefinitionCommands
         context.Reply.Ok();
     }
 
-    /// <summary>Builds a new search index for a short time before replying, so that an index over few keys is already complete when the client gets the reply.</summary>
+    /// <summary>
+    /// Builds a new search index for a short time before replying, so that an index over few keys is already complete when the client gets the reply.
+    /// </summary>
     private static void BuildFirstSlice(CommandContext context, SearchIndexCatalogEntry entry)
     {
         long until = context.Engine.Server.TimestampNanoseconds + FirstSliceNanoseconds;

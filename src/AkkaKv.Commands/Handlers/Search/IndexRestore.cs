@@ -34,7 +34,8 @@ internal static class IndexRestore
             throw new SearchException($"Maximum number of indexes or aliases ({IndexCatalog.CountMax}) reached");
         }
 
-        // Ignore index definitions from the source of a slot move if this shard already owns slots. Such a shard gets every index change from clients, and a lagging source's definitions would undo the latest one.
+        // Ignore index definitions from the source of a slot move if this shard already owns slots. Such a shard gets every index change from clients, and a
+        // lagging source's definitions would undo the latest one.
         if (context.Session.Import is null || !HasSlots(context))
         {
             Replace(context, present, wanted);
@@ -43,7 +44,10 @@ internal static class IndexRestore
         context.Reply.Ok();
     }
 
-    /// <summary>Drops all search indexes when a shard without slots begins to import some. Such a shard has missed index changes, and a source that has no indexes would send nothing to replace the stale ones.</summary>
+    /// <summary>
+    /// Drops all search indexes when a shard without slots begins to import some. Such a shard has missed index changes, and a source that has no indexes would
+    /// send nothing to replace the stale ones.
+    /// </summary>
     public static void DropStale(CommandContext context)
     {
         if (!HasSlots(context))
@@ -57,7 +61,9 @@ internal static class IndexRestore
     private static bool HasSlots(CommandContext context) =>
         context.Engine.Cluster is { View.Map: { } map } cluster && map.RangesOf(cluster.ShardName).Count > 0;
 
-    /// <summary>Replaces the current search index definitions with <paramref name="wanted"/>, and propagates only the differences, as ordinary commands.</summary>
+    /// <summary>
+    /// Replaces the current search index definitions with <paramref name="wanted"/>, and propagates only the differences, as ordinary commands.
+    /// </summary>
     private static void Replace(CommandContext context, IndexDefinitionSet present, IndexDefinitionSet wanted)
     {
         context.Engine.Indexes.ReplaceDefinitions(wanted.Requests);

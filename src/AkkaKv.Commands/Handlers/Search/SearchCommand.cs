@@ -12,7 +12,10 @@ internal static class SearchCommand
     /// <summary>The error for an unknown index. Clients compare such texts, and Redis words them differently from command to command.</summary>
     public const string UnknownIndex = "Unknown index name";
 
-    /// <summary>Wraps a command handler so that a <see cref="SearchException"/> becomes an error reply. The handler may throw only before it has written a reply or changed anything.</summary>
+    /// <summary>
+    /// Wraps a command handler so that a <see cref="SearchException"/> becomes an error reply. The handler may throw only before it has written a reply or
+    /// changed anything.
+    /// </summary>
     public static CommandHandler Of(CommandHandler handler) => context =>
     {
         try
@@ -28,7 +31,9 @@ internal static class SearchCommand
     /// <summary>Converts a command argument to a name string, with one character for each byte.</summary>
     public static string Name(this CommandContext context, int position) => Encoding.Latin1.GetString(context.Args[position]);
 
-    /// <summary>Finds the search index named by a command argument. Throws if there is no such index, or if the user may not read the keys that it covers.</summary>
+    /// <summary>
+    /// Finds the search index named by a command argument. Throws if there is no such index, or if the user may not read the keys that it covers.
+    /// </summary>
     public static SearchIndexCatalogEntry FindIndex(this CommandContext context, int position, string unknown)
     {
         SearchIndexCatalogEntry entry = context.Engine.Indexes.Find(context.Name(position)) ?? throw new SearchException(unknown);
@@ -36,14 +41,19 @@ internal static class SearchCommand
         return entry;
     }
 
-    /// <summary>Replies OK to a command that changes a search index definition, and propagates the command to replicas and the AOF, even if it changed nothing.</summary>
+    /// <summary>
+    /// Replies OK to a command that changes a search index definition, and propagates the command to replicas and the AOF, even if it changed nothing.
+    /// </summary>
     public static void Changed(this CommandContext context)
     {
         context.SignalChanged();
         context.Reply.Ok();
     }
 
-    /// <summary>Replies with a search command's error. For a command from a Redis master the error is only logged: it would mark this replica as diverged until the next full resynchronisation, which would bring the same failing index definition again.</summary>
+    /// <summary>
+    /// Replies with a search command's error. For a command from a Redis master the error is only logged: it would mark this replica as diverged until the next
+    /// full resynchronisation, which would bring the same failing index definition again.
+    /// </summary>
     private static void Refuse(CommandContext context, string error)
     {
         if (context.IsFromMaster)

@@ -83,7 +83,8 @@ internal static class ConfigCommands
 
     public static void Rewrite(CommandContext context)
     {
-        // Do not save an import-mode that was set for the whole shard. A restore or copy turns it on, and later turns it off without CONFIG REWRITE, so a saved value would disable expiry and eviction after the next restart.
+        // Do not save an import-mode that was set for the whole shard. A restore or copy turns it on, and later turns it off without CONFIG REWRITE, so a saved
+        // value would disable expiry and eviction after the next restart.
         bool imports = context.Settings.ImportMode;
         context.Settings.ImportMode &= !context.Engine.ShardSettings.Sets(Setting.ImportMode);
         string? error = context.Engine.Server.RewriteConfiguration();

@@ -98,7 +98,10 @@ internal static class HotKeysCommands
         return totals;
     }
 
-    /// <summary>Writes the slot ranges that a HOTKEYS report covers. Without a SLOTS option these are the shard's own slots, so that a client behind a router can tell which shard sent the report.</summary>
+    /// <summary>
+    /// Writes the slot ranges that a HOTKEYS report covers. Without a SLOTS option these are the shard's own slots, so that a client behind a router can tell
+    /// which shard sent the report.
+    /// </summary>
     private static void WriteSlots(CommandContext context, HotKeysOptions options)
     {
         CommandEngine engine = context.Engine;

@@ -103,7 +103,8 @@ internal static class ProcessCommands
             return;
         }
 
-        // Inside a transaction, BGSAVE is only scheduled. A transaction enters the replication stream when it ends, so a snapshot taken halfway through would match no replication offset.
+        // Inside a transaction, BGSAVE is only scheduled. A transaction enters the replication stream when it ends, so a snapshot taken halfway through would
+        // match no replication offset.
         SaveKind kind = context.Args.Count == 2 ? SaveKind.BackgroundOrLater : SaveKind.Background;
         SaveResult result = context.Engine.Server.Save(context.IsInTransaction ? SaveKind.Later : kind);
         if (result.Error is { } error)

@@ -104,7 +104,10 @@ internal static class ReplicationCommands
             : CheckOutsideMaster(context, cluster, host, port);
     }
 
-    /// <summary>Refuses REPLICAOF from a shard's master to a server outside the cluster: the sentinels would replace that master, and the data that it copied would be lost. A sentinel's REPLICAOF is allowed, because it may name a cluster node that this node does not know yet.</summary>
+    /// <summary>
+    /// Refuses REPLICAOF from a shard's master to a server outside the cluster: the sentinels would replace that master, and the data that it copied would be
+    /// lost. A sentinel's REPLICAOF is allowed, because it may name a cluster node that this node does not know yet.
+    /// </summary>
     private static string? CheckOutsideMaster(CommandContext context, ClusterState cluster, string host, int port) =>
         context.Engine.Replication.IsReplica || context.Session.IsSentinel || cluster.View.Find(cluster.ShardName)?.Master.Id != cluster.Self.Id
         || !cluster.View.HasOrAwaitsSlots(cluster.ShardName) || cluster.View.Shards.Any(shard => shard.Has(host, port))

@@ -87,7 +87,10 @@ internal static class RandomMemberCommand
         }
     }
 
-    /// <summary>Replies with a random subset of the set's members in one pass, such that all subsets of the requested size are equally likely (selection sampling, Knuth 3.4.2 S).</summary>
+    /// <summary>
+    /// Replies with a random subset of the set's members in one pass, such that all subsets of the requested size are equally likely (selection sampling, Knuth
+    /// 3.4.2 S).
+    /// </summary>
     private static void ReplyPartOfAll(CommandContext context, SetView set, long count)
     {
         long left = set.Count;
@@ -101,7 +104,10 @@ internal static class RandomMemberCommand
         }
     }
 
-    /// <summary>Replies with distinct random members of the set, drawing until it has enough. The members drawn so far are kept in a temporary set in the database's memory.</summary>
+    /// <summary>
+    /// Replies with distinct random members of the set, drawing until it has enough. The members drawn so far are kept in a temporary set in the database's
+    /// memory.
+    /// </summary>
     private static void DrawDifferent(CommandContext context, SetView set, long count)
     {
         using SetBuilder drawn = context.Database.BuildSet();

@@ -3,7 +3,9 @@ using AkkaKv.Keyspace.Values.Sets;
 
 namespace AkkaKv.Commands.Handlers.Sets;
 
-/// <summary>Computes set union, intersection and difference. It uses Redis 7.0's algorithms, because the algorithm determines the encoding of a stored result.</summary>
+/// <summary>
+/// Computes set union, intersection and difference. It uses Redis 7.0's algorithms, because the algorithm determines the encoding of a stored result.
+/// </summary>
 internal static class SetAlgebra
 {
     /// <summary>Adds all members of all sets to the result.</summary>

@@ -16,7 +16,9 @@ internal static class AddCommands
     /// <summary>ZINCRBY key increment member: the new score.</summary>
     public static void IncrementBy(CommandContext context) => Add(context, ZAddFlags.Increment);
 
-    /// <summary>Adds already parsed members and scores to a sorted set and replies as ZADD does; other commands use it too. Returns whether anything changed.</summary>
+    /// <summary>
+    /// Adds already parsed members and scores to a sorted set and replies as ZADD does; other commands use it too. Returns whether anything changed.
+    /// </summary>
     public static bool Add(CommandContext context, ZAddFlags flags, ReadOnlySpan<ZAddElement> elements)
     {
         if (!context.TryWrite(context.Args[1], DataType.ZSet, out Entry entry))

@@ -106,7 +106,10 @@ internal static class LookupCommands
         }
     }
 
-    /// <summary>Rejects an invalid option of ZRANK or ZREVRANK. In Redis 7.0 these commands take no option, so there any extra argument is reported as a wrong number of arguments.</summary>
+    /// <summary>
+    /// Rejects an invalid option of ZRANK or ZREVRANK. In Redis 7.0 these commands take no option, so there any extra argument is reported as a wrong number of
+    /// arguments.
+    /// </summary>
     private static void RefuseOption(CommandContext context)
     {
         if (context.Args.Count == 4 && context.Settings.RepliesAsRedis8)

@@ -7,7 +7,8 @@ namespace AkkaKv.Commands.Handlers.SortedSets;
 /// <summary>ZRANDMEMBER key [count [WITHSCORES]]. A negative count allows repetition. It draws ranks, so each member is equally likely.</summary>
 internal static class RandomMemberCommand
 {
-    // If ZRANDMEMBER wants at least 1/n of the sorted set, where n is this constant, one pass over the set is cheaper than drawing random ranks until enough are distinct.
+    // If ZRANDMEMBER wants at least 1/n of the sorted set, where n is this constant, one pass over the set is cheaper than drawing random ranks until enough
+    // are distinct.
     private const int WalkFromPart = 3;
 
     public static void Execute(CommandContext context)

@@ -43,7 +43,8 @@ internal static class RangeCommands
 
         context.StoreSortedSet(context.Args[1], result, "zrangestore"u8);
 
-        // With a negative LIMIT offset the result is empty, so propagate a DEL. A Valkey replica would count the offset from the end of a large sorted set and get a different result.
+        // With a negative LIMIT offset the result is empty, so propagate a DEL. A Valkey replica would count the offset from the end of a large sorted set and
+        // get a different result.
         if (request.Kind != RangeKind.Rank && request.Offset < 0 && context.Changes > 0)
         {
             context.PropagateInstead("DEL"u8, context.Args[1]);
@@ -59,7 +60,8 @@ internal static class RangeCommands
         long left = request.Kind == RangeKind.Rank && range.Count > limits.ZsetMaxListpackEntries ? 0 : limits.ZsetMaxListpackEntries;
         for (SortedSetEnumerator walk = view.Walk(downwards ? range.First + range.Count - 1 : range.First, range.Count, downwards); walk.MoveNext();)
         {
-            // Match Redis: it builds the result as a listpack, which stores the score -0 as 0, until the result outgrows that encoding. It skips the listpack only if it knows in advance that the result is too large.
+            // Match Redis: it builds the result as a listpack, which stores the score -0 as 0, until the result outgrows that encoding. It skips the listpack
+            // only if it knows in advance that the result is too large.
             left = walk.Member.Length <= limits.ZsetMaxListpackValue ? left - 1 : -1;
             result.Add(walk.Member.AsBytes(scratch), left >= 0 ? walk.Score + 0.0 : walk.Score);
         }

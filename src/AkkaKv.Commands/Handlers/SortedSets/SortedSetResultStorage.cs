@@ -39,7 +39,10 @@ internal static class SortedSetResultStorage
         context.Reply.Integer(count);
     }
 
-    /// <summary>Propagates the result of <see cref="StoreSortedSet"/> as DEL and ZADD commands. Used when the original command has an option that Redis 7.0 does not support.</summary>
+    /// <summary>
+    /// Propagates the result of <see cref="StoreSortedSet"/> as DEL and ZADD commands. Used when the original command has an option that Redis 7.0 does not
+    /// support.
+    /// </summary>
     public static void PropagateStored(this CommandContext context, ReadOnlySpan<byte> key)
     {
         if (context.Changes == 0)
@@ -70,7 +73,10 @@ internal static class SortedSetResultStorage
         PropagateNegativeZeros(context, key, view);
     }
 
-    /// <summary>Propagates the members whose score is -0 a second time, because the replica's sorted set starts in the compact encoding, which turns -0 into 0. Each is first set to another score, because ZADD treats a change from 0 to -0 as no change.</summary>
+    /// <summary>
+    /// Propagates the members whose score is -0 a second time, because the replica's sorted set starts in the compact encoding, which turns -0 into 0. Each is
+    /// first set to another score, because ZADD treats a change from 0 to -0 as no change.
+    /// </summary>
     private static void PropagateNegativeZeros(CommandContext context, ReadOnlySpan<byte> key, SortedSetView view)
     {
         RankRange zeros = view.InRange(new ScoreRange(0, 0, WithoutMin: false, WithoutMax: false));

@@ -10,7 +10,10 @@ internal readonly struct SortBufferSlice(byte[] chunk, int offset, int length)
     public ReadOnlySpan<byte> Bytes => chunk.AsSpan(offset, length);
 }
 
-/// <summary>Holds SORT's copies of elements and weights, which must stay valid across later key lookups. The copies share a few large arrays instead of having one array each.</summary>
+/// <summary>
+/// Holds SORT's copies of elements and weights, which must stay valid across later key lookups. The copies share a few large arrays instead of having one array
+/// each.
+/// </summary>
 internal sealed class SortBuffer
 {
     private const int FirstChunk = 1024;

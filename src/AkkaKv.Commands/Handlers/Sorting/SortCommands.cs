@@ -125,7 +125,10 @@ internal static class SortCommands
         }
     }
 
-    /// <summary>Stores SORT's result as a list, with an empty string where a GET pattern finds nothing. All GET lookups are done before the write, because they may read the destination key.</summary>
+    /// <summary>
+    /// Stores SORT's result as a list, with an empty string where a GET pattern finds nothing. All GET lookups are done before the write, because they may read
+    /// the destination key.
+    /// </summary>
     private static void Store(CommandContext context, SortRequest request, ReadOnlySpan<SortItem> wanted, SortBuffer buffer, bool sendsResult)
     {
         ReadOnlySpan<byte> target = context.Args[request.Target];

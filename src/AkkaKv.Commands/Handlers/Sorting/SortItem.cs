@@ -41,7 +41,10 @@ internal sealed class SortOrder(SortRequest request) : IComparer<SortItem>
             : left.Weight.Exists.CompareTo(right.Weight.Exists);
     }
 
-    /// <summary>SORT compares texts as C strings, up to the first zero byte, when it returns the result. With STORE it compares them in full, so that replicas store the same order.</summary>
+    /// <summary>
+    /// SORT compares texts as C strings, up to the first zero byte, when it returns the result. With STORE it compares them in full, so that replicas store the
+    /// same order.
+    /// </summary>
     private int CompareTexts(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) => request.Target > 0
         ? left.SequenceCompareTo(right)
         : UpToZero(left).SequenceCompareTo(UpToZero(right));

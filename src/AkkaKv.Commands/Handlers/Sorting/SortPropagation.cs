@@ -14,7 +14,10 @@ internal static class SortPropagation
     /// <summary>Whether some Redis or Valkey version would refuse this sort weight. For strtod a subnormal number is out of range.</summary>
     public static bool IsNonPortable(ReadOnlySpan<byte> weight, double score) => !DoubleReader.IsPortable(weight) || double.IsSubnormal(score);
 
-    /// <summary>Whether an element of SORT's result has the same sort weight as a neighbouring element. This is checked only for SORT with BY and ALPHA, the only case in which servers may break ties differently.</summary>
+    /// <summary>
+    /// Whether an element of SORT's result has the same sort weight as a neighbouring element. This is checked only for SORT with BY and ALPHA, the only case
+    /// in which servers may break ties differently.
+    /// </summary>
     public static bool HasTie(SortRequest request, SortItem[] sorted, (int First, int Count) window)
     {
         if (request.IsUnsorted || !request.IsAlphabetic || request.WeightPattern == 0)
@@ -33,7 +36,10 @@ internal static class SortPropagation
         return false;
     }
 
-    /// <summary>Whether a BY or GET pattern of SORT may read a hash field that has an expiry. A Redis that replays the SORT after the field has expired would not find the field.</summary>
+    /// <summary>
+    /// Whether a BY or GET pattern of SORT may read a hash field that has an expiry. A Redis that replays the SORT after the field has expired would not find
+    /// the field.
+    /// </summary>
     public static bool MayReadExpiringField(CommandContext context, SortRequest request)
     {
         if (context.Database.ExpiringHashCount == 0)

@@ -108,7 +108,10 @@ internal sealed class SortRequest
         return request;
     }
 
-    /// <summary>Makes SORT sort a set alphabetically, despite a BY that skips sorting, if the result is stored or returned to a script. A set's own order is not deterministic.</summary>
+    /// <summary>
+    /// Makes SORT sort a set alphabetically, despite a BY that skips sorting, if the result is stored or returned to a script. A set's own order is not
+    /// deterministic.
+    /// </summary>
     public void SettleOrder(DataType type, bool isInScript)
     {
         if (IsUnsorted && type == DataType.Set && (Target > 0 || isInScript))

@@ -24,7 +24,10 @@ internal ref struct SortSource
     /// <summary>Whether values of a type can be sorted.</summary>
     public static bool IsSortable(DataType type) => type is DataType.List or DataType.Set or DataType.ZSet;
 
-    /// <summary>Returns the elements for SORT, and in <paramref name="window"/> the range of that array which LIMIT selects. For a list or sorted set that needs no sorting, only the selected elements are returned, already in the requested direction.</summary>
+    /// <summary>
+    /// Returns the elements for SORT, and in <paramref name="window"/> the range of that array which LIMIT selects. For a list or sorted set that needs no
+    /// sorting, only the selected elements are returned, already in the requested direction.
+    /// </summary>
     public static SortItem[] Read(CommandContext context, Entry entry, SortRequest request, SortBuffer buffer, out (int First, int Count) window)
     {
         if (!entry.Exists)

@@ -5,7 +5,10 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>The sessions blocked in XREADGROUP CLAIM. A pending entry becomes claimable just by being idle long enough, without any command, so these sessions' consumer groups are polled.</summary>
+/// <summary>
+/// The sessions blocked in XREADGROUP CLAIM. A pending entry becomes claimable just by being idle long enough, without any command, so these sessions' consumer
+/// groups are polled.
+/// </summary>
 internal sealed class BlockedClaimReaders(CommandEngine engine)
 {
     private readonly List<(ClientSession Session, StreamReadRequest Request, BlockingCommandHandler Wait)> _waits = [];
@@ -18,7 +21,8 @@ internal sealed class BlockedClaimReaders(CommandEngine engine)
     {
         _waits.RemoveAll(static waiting => (waiting.Session.Blocked as BlockedOnKeys)?.Wait != waiting.Wait);
 
-        // Claiming an idle pending entry is a write that no client command triggers, like key expiry. So claims are paused whenever expiry is paused, and also while MIGRATE is transferring keys.
+        // Claiming an idle pending entry is a write that no client command triggers, like key expiry. So claims are paused whenever expiry is paused, and also
+        // while MIGRATE is transferring keys.
         if (_waits.Count == 0 || !engine.ExpiresKeys(nowMs) || engine.MigratingKeys.Any)
         {
             return;

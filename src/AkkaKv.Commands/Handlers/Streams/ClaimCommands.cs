@@ -32,7 +32,8 @@ internal static class ClaimCommands
         ReadOnlySpan<byte> key = context.Args[1];
         bool positionChanged = options.LastId > group.LastId;
 
-        // A replica may mistake this XCLAIM for a delivery by XREADGROUP and advance the group's entries-read counter, so a correction must be propagated too. In Redis 7.0 mode none is sent, because Redis 7.0 sends none.
+        // A replica may mistake this XCLAIM for a delivery by XREADGROUP and advance the group's entries-read counter, so a correction must be propagated too.
+        // In Redis 7.0 mode none is sent, because Redis 7.0 sends none.
         bool correctsCount = positionChanged && context.Settings.RepliesAsRedis8;
         if (positionChanged)
         {
@@ -53,7 +54,8 @@ internal static class ClaimCommands
             StreamIdText.TryParse(context.Args[i], isStrict: true, 0, out StreamId id, out _);
             PendingEntry pending = group.FindPending(id);
 
-            // When a large stream is imported, its pending entries arrive as XCLAIM commands. Accept them even for entries that were deleted from the stream before they were acknowledged.
+            // When a large stream is imported, its pending entries arrive as XCLAIM commands. Accept them even for entries that were deleted from the stream
+            // before they were acknowledged.
             bool isCopied = context.IsReplicated && options is { Forces: true, JustIds: true } && !pending.Exists;
             if (!view.TryGetEntry(id, out StreamEntry entry) && !isCopied)
             {
@@ -179,7 +181,10 @@ internal static class ClaimCommands
         return false;
     }
 
-    /// <summary>Creates the consumer and marks it as seen before any entry is claimed, as Redis 7.2 and later do. In Redis 7.0 mode this does nothing, and the consumer is created at the first successful claim.</summary>
+    /// <summary>
+    /// Creates the consumer and marks it as seen before any entry is claimed, as Redis 7.2 and later do. In Redis 7.0 mode this does nothing, and the consumer
+    /// is created at the first successful claim.
+    /// </summary>
     private static StreamConsumer OpenEarly(CommandContext context, in StreamEditor stream, StreamGroup group) =>
         context.Settings.RepliesAsRedis8 ? context.OpenAndPropagateConsumer(stream, group, context.Args[1], context.Args[3]) : default;
 

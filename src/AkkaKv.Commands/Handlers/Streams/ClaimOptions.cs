@@ -23,7 +23,9 @@ internal struct ClaimOptions
     /// <summary>LASTID: the group's last delivered id is raised to at least this.</summary>
     public StreamId LastId;
 
-    /// <summary>Parses XCLAIM's entry ids and options, and replies with an error if they are invalid. The options start at the first argument that is not an id.</summary>
+    /// <summary>
+    /// Parses XCLAIM's entry ids and options, and replies with an error if they are invalid. The options start at the first argument that is not an id.
+    /// </summary>
     public static bool TryRead(CommandContext context, out ClaimOptions options)
     {
         options = default;

@@ -2,7 +2,10 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>Computes a stream consumer group's entries-read counter and lag. Redis has corrected its rules for them since 7.0, so the <c>redis-version</c> setting selects which rules apply.</summary>
+/// <summary>
+/// Computes a stream consumer group's entries-read counter and lag. Redis has corrected its rules for them since 7.0, so the <c>redis-version</c> setting
+/// selects which rules apply.
+/// </summary>
 internal static class ConsumerGroupLagCalculator
 {
     /// <summary>Computes a consumer group's entries-read counter after the next stream entry is delivered to the group.</summary>

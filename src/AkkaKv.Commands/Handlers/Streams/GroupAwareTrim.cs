@@ -2,7 +2,9 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>Trims a stream using consumer group options that Redis 7.0 does not have, and propagates the trim as equivalent XACK, XDEL and XTRIM commands.</summary>
+/// <summary>
+/// Trims a stream using consumer group options that Redis 7.0 does not have, and propagates the trim as equivalent XACK, XDEL and XTRIM commands.
+/// </summary>
 internal ref struct GroupAwareTrim : ITrimFilter
 {
     private readonly CommandContext _context;
@@ -75,7 +77,10 @@ internal ref struct GroupAwareTrim : ITrimFilter
         return TrimDecision.Remove;
     }
 
-    /// <summary>A trim that is propagated as XDEL would raise the stream's largest deleted id on replicas but not on the master, so an XSETID is propagated to reset that id. XSETID cannot set 0-0, so the master and its replicas use 0-1 instead, which gives consumer groups the same lag.</summary>
+    /// <summary>
+    /// A trim that is propagated as XDEL would raise the stream's largest deleted id on replicas but not on the master, so an XSETID is propagated to reset
+    /// that id. XSETID cannot set 0-0, so the master and its replicas use 0-1 instead, which gives consumer groups the same lag.
+    /// </summary>
     private static void KeepMaxDeletedId(CommandContext context, in StreamEditor stream)
     {
         StreamView view = stream.View;

@@ -79,7 +79,8 @@ internal static class GroupCommands
             return;
         }
 
-        // A replica stores the consumer group's entries-read without capping it, so that it matches the master's. After a wrong ENTRIESREAD, the master's value may exceed the number of entries ever added.
+        // A replica stores the consumer group's entries-read without capping it, so that it matches the master's. After a wrong ENTRIESREAD, the master's value
+        // may exceed the number of entries ever added.
         stream.Groups.SetPosition(group, id, context.IsReplicated ? entriesRead : Limited(context, stream.View, entriesRead));
         if (group.EntriesRead != entriesRead)
         {
@@ -196,7 +197,10 @@ internal static class GroupCommands
     }
 
     /// <summary>Redis 8 caps a group's entries-read at the number of entries ever added. Older replicas do not, so the capped value is propagated.</summary>
-    /// <remarks>On a replica, whether a consumer group's entries-read is capped depends on the master's Redis version, not on the version that the replica itself reports.</remarks>
+    /// <remarks>
+    /// On a replica, whether a consumer group's entries-read is capped depends on the master's Redis version, not on the version that the replica itself
+    /// reports.
+    /// </remarks>
     private static long Limited(CommandContext context, StreamView stream, long entriesRead) =>
         (context.IsReplicated ? context.Session.IsFromRedis8 : context.Settings.RepliesAsRedis8) ? Math.Min(entriesRead, stream.EntriesAdded) : entriesRead;
 

@@ -63,7 +63,8 @@ internal static class GroupReadReplies
             stream.Groups.SetActive(group, consumer, context.NowMs);
         }
 
-        // Propagate the consumer group's position explicitly. The propagated XCLAIMs advance it too, but on a Redis replica they would leave the group's count of entries read wrong.
+        // Propagate the consumer group's position explicitly. The propagated XCLAIMs advance it too, but on a Redis replica they would leave the group's count
+        // of entries read wrong.
         if (written > claimed)
         {
             context.PropagatePosition(key, group);
@@ -87,7 +88,8 @@ internal static class GroupReadReplies
                 stream.Groups.SetPending(group, consumer, pending.Id, context.NowMs, Counted(pending.Deliveries));
                 if (context.Settings.RepliesAsRedis8)
                 {
-                    // Propagate the new delivery count only in Redis 8 mode. Redis 7.0 does not propagate redeliveries, so its replicas count too few, and in Redis 7.0 mode we do the same.
+                    // Propagate the new delivery count only in Redis 8 mode. Redis 7.0 does not propagate redeliveries, so its replicas count too few, and in
+                    // Redis 7.0 mode we do the same.
                     context.PropagatePending(key, group, consumer.Name, pending.Id, context.NowMs, pending.Deliveries);
                 }
             }

@@ -48,14 +48,16 @@ internal static class IdempotencyCommands
             return;
         }
 
-        // Require the stream entry to exist only if a client sent the command. The deduplication ids of an imported stream may refer to entries that have been deleted.
+        // Require the stream entry to exist only if a client sent the command. The deduplication ids of an imported stream may refer to entries that have been
+        // deleted.
         if (!context.IsReplicated && !stream.View.Contains(entryId))
         {
             context.Reply.Error("ERR No such message in stream"u8);
             return;
         }
 
-        // A replicated command may map a known idempotent id to another stream entry: the id can expire on the master, and be reused, before it expires on this replica.
+        // A replicated command may map a known idempotent id to another stream entry: the id can expire on the master, and be reused, before it expires on this
+        // replica.
         IdempotentId known = stream.View.FindIdempotentId(producer, name);
         if (known.Exists && known.EntryId != entryId && !context.IsReplicated)
         {
@@ -81,10 +83,13 @@ internal static class IdempotencyCommands
             MaxSize = context.Settings.Get(Setting.StreamIdmpMaxSize),
         };
 
-    /// <summary>Answers a retried idempotent XADD with the id of the stream entry that the original request added. Returns false if the request is not a retry.</summary>
+    /// <summary>
+    /// Answers a retried idempotent XADD with the id of the stream entry that the original request added. Returns false if the request is not a retry.
+    /// </summary>
     public static bool TryReplyDuplicate(this CommandContext context, in StreamEditor stream, in TrimOptions options, scoped ReadOnlySpan<byte> name)
     {
-        // A replicated XADD is a retry if its entry id is still "*", because a Redis master replaces "*" with the real id only when it adds an entry. Follow the master's decision, since the deduplication id may expire earlier or later on this replica.
+        // A replicated XADD is a retry if its entry id is still "*", because a Redis master replaces "*" with the real id only when it adds an entry. Follow
+        // the master's decision, since the deduplication id may expire earlier or later on this replica.
         IdempotentId known = stream.View.FindIdempotentId(context.Args[options.ProducerArgument], name);
         if (!(context.IsReplicated ? options.IsAutomatic : known.Exists))
         {
@@ -110,7 +115,8 @@ internal static class IdempotencyCommands
         IdempotencyState state = context.IdempotencyOf(stream.View);
         if (state.ProducerCount == 0)
         {
-            // Fix the stream's deduplication limits and send them to the replicas. A replica with different default limits could forget ids that the master still knows, and add a retried entry twice after a failover.
+            // Fix the stream's deduplication limits and send them to the replicas. A replica with different default limits could forget ids that the master
+            // still knows, and add a retried entry twice after a failover.
             stream.Producers.SetLimits(state.DurationSeconds, state.MaxSize);
             PropagateLimits(context, state);
         }
@@ -124,7 +130,9 @@ internal static class IdempotencyCommands
         context.PropagateId(entryId);
     }
 
-    /// <summary>Removes some of the expired ids that streams keep to deduplicate XADD retries, in each database. Returns false if there was nothing to do.</summary>
+    /// <summary>
+    /// Removes some of the expired ids that streams keep to deduplicate XADD retries, in each database. Returns false if there was nothing to do.
+    /// </summary>
     public static bool ExpireSome(Store store, long nowMs)
     {
         bool hasWorked = false;

@@ -27,7 +27,8 @@ internal static class NackCommand
             return;
         }
 
-        // With FORCE, accept a replicated XNACK of a single id even if the stream lacks that entry, because it is propagated only if it took effect. An imported stream receives its nacked pending entries this way, including entries that were deleted.
+        // With FORCE, accept a replicated XNACK of a single id even if the stream lacks that entry, because it is propagated only if it took effect. An
+        // imported stream receives its nacked pending entries this way, including entries that were deleted.
         bool isCopied = context.IsReplicated && ids.Count == 1;
         int nacked = 0;
         for (int i = 0; i < ids.Count; i++)

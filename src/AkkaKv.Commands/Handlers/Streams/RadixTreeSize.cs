@@ -25,7 +25,8 @@ internal static class RadixTreeSize
             StreamId key = keys.MasterId;
             if (!isFirst)
             {
-                // Find the first byte at which this key differs from the previous one. Keys come in order, so the radix tree's branches below that depth are complete and can be counted.
+                // Find the first byte at which this key differs from the previous one. Keys come in order, so the radix tree's branches below that depth are
+                // complete and can be counted.
                 int common = CommonBytes(previous, key);
                 int lower = KeySize;
                 while (depth > 0 && branches[depth - 1] > common)
@@ -63,7 +64,9 @@ internal static class RadixTreeSize
         return nodes + 1 + (end > 0 ? 1 : 0);
     }
 
-    /// <summary>Counts the radix tree nodes from a branch node down to the next branch or leaf: that branch or leaf, plus one node if there are bytes in between.</summary>
+    /// <summary>
+    /// Counts the radix tree nodes from a branch node down to the next branch or leaf: that branch or leaf, plus one node if there are bytes in between.
+    /// </summary>
     private static int NodesBetween(int branch, int lower) => (lower > branch + 1 ? 1 : 0) + 1;
 
     private static int CommonBytes(StreamId left, StreamId right)

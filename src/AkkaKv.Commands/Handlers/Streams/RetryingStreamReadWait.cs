@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>Handles a blocked XREAD or XREADGROUP as Redis 7.2 and later do: when a key becomes ready, the whole command runs again and may fail with any of its usual errors.</summary>
+/// <summary>
+/// Handles a blocked XREAD or XREADGROUP as Redis 7.2 and later do: when a key becomes ready, the whole command runs again and may fail with any of its usual
+/// errors.
+/// </summary>
 internal sealed class RetryingStreamReadWait(StreamReadRequest request, StreamId[] ids) : BlockingCommandHandler
 {
     public override DataType Type => DataType.Stream;

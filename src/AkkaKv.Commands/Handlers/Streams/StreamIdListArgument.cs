@@ -8,7 +8,10 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// <param name="Count">The number of entry ids in the list.</param>
 internal readonly record struct StreamIdListArgument(int First, int Count)
 {
-    /// <summary>Parses the count that follows the IDS keyword at <paramref name="index"/>, and advances the index to the last id. On failure, writes <paramref name="badCount"/> or <paramref name="tooFewIds"/> as the error reply.</summary>
+    /// <summary>
+    /// Parses the count that follows the IDS keyword at <paramref name="index"/>, and advances the index to the last id. On failure, writes
+    /// <paramref name="badCount"/> or <paramref name="tooFewIds"/> as the error reply.
+    /// </summary>
     public static bool TryRead(
         CommandContext context, ref int index, long countMax, ReadOnlySpan<byte> badCount, ReadOnlySpan<byte> tooFewIds, out StreamIdListArgument ids)
     {

@@ -116,7 +116,9 @@ internal static class StreamInfoCommands
         return true;
     }
 
-    /// <summary>Writes the map header and the common fields of an XINFO STREAM reply. The caller must then add <paramref name="moreFields"/> more fields.</summary>
+    /// <summary>
+    /// Writes the map header and the common fields of an XINFO STREAM reply. The caller must then add <paramref name="moreFields"/> more fields.
+    /// </summary>
     private static void ReplyState(CommandContext context, StreamView stream, int moreFields)
     {
         ReplyWriter reply = context.Reply;

@@ -54,7 +54,10 @@ internal static class StreamLookup
         return consumer;
     }
 
-    /// <summary>Like <see cref="OpenConsumer"/>, but also propagates the creation of a new consumer. Otherwise the replicas would not learn of a consumer that receives no entries.</summary>
+    /// <summary>
+    /// Like <see cref="OpenConsumer"/>, but also propagates the creation of a new consumer. Otherwise the replicas would not learn of a consumer that receives
+    /// no entries.
+    /// </summary>
     public static StreamConsumer OpenAndPropagateConsumer(
         this CommandContext context, in StreamEditor stream, StreamGroup group, ReadOnlySpan<byte> key, ReadOnlySpan<byte> name)
     {

@@ -4,13 +4,21 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>Replicates the effects of stream commands, such as deliveries to consumer groups, as commands whose results depend neither on the time nor on other consumers.</summary>
+/// <summary>
+/// Replicates the effects of stream commands, such as deliveries to consumer groups, as commands whose results depend neither on the time nor on other
+/// consumers.
+/// </summary>
 internal static class StreamPropagation
 {
-    /// <summary>The size limit, in bytes, for replicating a whole stream key as a RESTORE command. A larger payload could overflow every replica's output buffer.</summary>
+    /// <summary>
+    /// The size limit, in bytes, for replicating a whole stream key as a RESTORE command. A larger payload could overflow every replica's output buffer.
+    /// </summary>
     private const long RestoredSizeMax = 32 * 1024 * 1024;
 
-    /// <summary>Replicates the state of a stream entry in a consumer group's pending list: its consumer and delivery time, or its removal from the list if the entry was deleted.</summary>
+    /// <summary>
+    /// Replicates the state of a stream entry in a consumer group's pending list: its consumer and delivery time, or its removal from the list if the entry was
+    /// deleted.
+    /// </summary>
     public static void PropagatePending(
         this CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> consumer, StreamId id, long deliveredAtMs, long deliveries)
     {

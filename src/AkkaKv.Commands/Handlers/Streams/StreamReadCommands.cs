@@ -17,7 +17,10 @@ internal static class StreamReadCommands
     /// <summary>XREADGROUP GROUP group consumer [COUNT n] [BLOCK ms] [CLAIM ms] [NOACK] STREAMS key… id….</summary>
     public static void ReadForGroup(CommandContext context) => Read(context, isForGroup: true);
 
-    /// <summary>Writes one stream's part of an XREAD or XREADGROUP reply: its key and its entries after the given id. For XREADGROUP, also records the entries as delivered.</summary>
+    /// <summary>
+    /// Writes one stream's part of an XREAD or XREADGROUP reply: its key and its entries after the given id. For XREADGROUP, also records the entries as
+    /// delivered.
+    /// </summary>
     internal static void ReplyStream(
         CommandContext context, in StreamReadRequest request, ReadOnlySpan<byte> key, Entry entry, StreamId behind, bool isHistory, long count)
     {
@@ -120,7 +123,9 @@ internal static class StreamReadCommands
         }
     }
 
-    /// <summary>Whether XREAD or XREADGROUP can reply for this stream without blocking. As in Redis 7.2 and later, the check may also create the consumer.</summary>
+    /// <summary>
+    /// Whether XREAD or XREADGROUP can reply for this stream without blocking. As in Redis 7.2 and later, the check may also create the consumer.
+    /// </summary>
     private static bool HasSomething(CommandContext context, in StreamReadRequest request, ReadOnlySpan<byte> key, Entry entry, StreamId behind)
     {
         StreamView view = context.Database.ReadStream(entry);

@@ -69,7 +69,8 @@ internal static class StreamWriteCommands
         stream.Add(id, fields);
         if (!options.IsKnownToRedis70)
         {
-            // Propagate a plain XADD now, and the trim last. Redis records an XADD deduplication id only while its stream entry exists, and the trim may remove that entry.
+            // Propagate a plain XADD now, and the trim last. Redis records an XADD deduplication id only while its stream entry exists, and the trim may remove
+            // that entry.
             PropagatePlain(context, id, firstField);
         }
 

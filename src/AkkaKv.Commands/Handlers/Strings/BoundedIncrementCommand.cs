@@ -129,7 +129,10 @@ internal static class BoundedIncrementCommand
         return false;
     }
 
-    /// <summary>Finishes validating an INCREX request after its bounds are parsed, in Redis's order, and looks up the key. On failure, writes the error and returns false.</summary>
+    /// <summary>
+    /// Finishes validating an INCREX request after its bounds are parsed, in Redis's order, and looks up the key. On failure, writes the error and returns
+    /// false.
+    /// </summary>
     private static bool TryBegin(CommandContext context, IncrementRequest request, bool hasRange, out Entry entry, out long expireAtMs)
     {
         entry = default;

@@ -10,7 +10,10 @@ internal static class ByteRange
     public static bool TryClamp(ref long start, ref long end, long length) =>
         !(start < 0 && end < 0 && start > end) && TryClampEach(ref start, ref end, length);
 
-    /// <summary>Converts a range's start and end to positions within the value, as BITPOS does; returns false if the range is empty. Unlike <see cref="TryClamp"/>, it does not treat a reversed pair of negative positions as empty before clamping them to 0.</summary>
+    /// <summary>
+    /// Converts a range's start and end to positions within the value, as BITPOS does; returns false if the range is empty. Unlike <see cref="TryClamp"/>, it
+    /// does not treat a reversed pair of negative positions as empty before clamping them to 0.
+    /// </summary>
     public static bool TryClampEach(ref long start, ref long end, long length)
     {
         start = Math.Max(start < 0 ? length + start : start, 0);

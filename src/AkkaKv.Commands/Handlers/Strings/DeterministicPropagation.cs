@@ -4,7 +4,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Strings;
 
-/// <summary>Helpers for commands whose effect depends on the clock or the CPU. Such a command is replicated as a write of its result, with absolute expiry times.</summary>
+/// <summary>
+/// Helpers for commands whose effect depends on the clock or the CPU. Such a command is replicated as a write of its result, with absolute expiry times.
+/// </summary>
 internal static class DeterministicPropagation
 {
     /// <summary>

@@ -78,7 +78,10 @@ internal static class ReadCommands
         return true;
     }
 
-    /// <summary>Replies with a string value. A large value is shared with the output buffer, because copying it would delay other clients. Inside a script it is not shared, because the script reads the reply at once.</summary>
+    /// <summary>
+    /// Replies with a string value. A large value is shared with the output buffer, because copying it would delay other clients. Inside a script it is not
+    /// shared, because the script reads the reply at once.
+    /// </summary>
     internal static void Reply(CommandContext context, Entry entry)
     {
         if (!context.IsInScript && context.Database.Share(entry) is { } shared)

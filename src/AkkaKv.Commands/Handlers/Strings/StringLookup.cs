@@ -20,7 +20,10 @@ internal static class StringLookup
         return context.IsStringOrMissing(entry);
     }
 
-    /// <summary>The maximum length of a string value in bytes. For clients it is proto-max-bulk-len, because a longer value could not be sent. That setting does not apply to commands replicated from a master.</summary>
+    /// <summary>
+    /// The maximum length of a string value in bytes. For clients it is proto-max-bulk-len, because a longer value could not be sent. That setting does not
+    /// apply to commands replicated from a master.
+    /// </summary>
     public static long SizeLimit(this CommandContext context) =>
         context.IsReplicated ? Database.MaxLength : context.Settings.ProtoMaxBulkLength;
 
@@ -45,7 +48,9 @@ internal static class StringLookup
         return entry;
     }
 
-    /// <summary>Like <see cref="StoreString"/>, but the key keeps its expiry. <paramref name="found"/> must be the result of looking up the key immediately before.</summary>
+    /// <summary>
+    /// Like <see cref="StoreString"/>, but the key keeps its expiry. <paramref name="found"/> must be the result of looking up the key immediately before.
+    /// </summary>
     public static Entry UpdateString(this CommandContext context, ReadOnlySpan<byte> key, Entry found, ReadOnlySpan<byte> value)
     {
         if (!context.Database.TryOverwriteString(found, value))
@@ -58,7 +63,10 @@ internal static class StringLookup
         return found;
     }
 
-    /// <summary>Like <see cref="StoreString"/>, but for a value that is not derived from the old value (as with SET, unlike INCR). Keyspace notifications report the key as overwritten.</summary>
+    /// <summary>
+    /// Like <see cref="StoreString"/>, but for a value that is not derived from the old value (as with SET, unlike INCR). Keyspace notifications report the key
+    /// as overwritten.
+    /// </summary>
     public static Entry ReplaceString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
         DataType? before = context.TypeAt(context.Database, key);

@@ -85,7 +85,10 @@ public readonly record struct StringOptions(StringOptionFlags Flags, int ExpiryA
     /// <summary>Reads MSETEX's options, which are SET's without GET and comparisons; false is Redis's "syntax error".</summary>
     /// <param name="arguments">The arguments of MSETEX.</param>
     /// <param name="first">The index of the first option, which follows the last key-value pair.</param>
-    /// <param name="mixesTimes">Whether PXAT may follow, and override, another expiry option. Redis and Valkey propagate such commands: if a client repeats EX, they convert only the last one to PXAT.</param>
+    /// <param name="mixesTimes">
+    /// Whether PXAT may follow, and override, another expiry option. Redis and Valkey propagate such commands: if a client repeats EX, they convert only the
+    /// last one to PXAT.
+    /// </param>
     /// <param name="options">The parsed options.</param>
     public static bool TryParseMultiSet(in Arguments arguments, int first, bool mixesTimes, out StringOptions options) =>
         TryParse(arguments, first, forSet: true, mixesTimes, out options) && !options.Has(StringOptionFlags.ReturnOld | AnyComparison);
@@ -121,7 +124,9 @@ public readonly record struct StringOptions(StringOptionFlags Flags, int ExpiryA
         return true;
     }
 
-    /// <summary>Parses one option of SET, MSETEX or GETEX. <paramref name="conflicts"/> receives the options that must not appear before it in the request.</summary>
+    /// <summary>
+    /// Parses one option of SET, MSETEX or GETEX. <paramref name="conflicts"/> receives the options that must not appear before it in the request.
+    /// </summary>
     private static bool TryReadWord(ReadOnlySpan<byte> text, bool forSet, out StringOptionFlags word, out StringOptionFlags conflicts)
     {
         conflicts = StringOptionFlags.None;

@@ -23,7 +23,10 @@ internal static class ValueCondition
     public static void WriteDigest(ReadOnlySpan<byte> value, Span<byte> digest) =>
         Utf8Formatter.TryFormat(XxHash3.HashToUInt64(value), digest, out _, new StandardFormat('x', DigestLength));
 
-    /// <summary>Evaluates the IFEQ, IFNE, IFDEQ or IFDNE condition in <paramref name="flags"/> against a string value. If a digest argument has the wrong length, writes an error reply and returns false.</summary>
+    /// <summary>
+    /// Evaluates the IFEQ, IFNE, IFDEQ or IFDNE condition in <paramref name="flags"/> against a string value. If a digest argument has the wrong length, writes
+    /// an error reply and returns false.
+    /// </summary>
     public static bool TryTest(CommandContext context, StringOptionFlags flags, ReadOnlySpan<byte> argument, ReadOnlySpan<byte> value, out bool holds)
     {
         holds = false;

@@ -137,7 +137,8 @@ internal static class TDigestReadCommands
             return (value > digest.Max) == reverse ? RankBeforeFirst : total;
         }
 
-        // Round a rank that ends in .5 towards the end from which ranks are counted (the minimum, or the maximum in reverse), so that the first observation has rank 0.
+        // Round a rank that ends in .5 towards the end from which ranks are counted (the minimum, or the maximum in reverse), so that the first observation has
+        // rank 0.
         double below = digest.FractionBelow(value) * total;
         long whole = (long)below;
         return reverse ? total - whole - (below - whole >= 0.5 ? 1 : 0) : whole + (below - whole > 0.5 ? 1 : 0);

@@ -116,7 +116,10 @@ internal static class TopKWriteCommands
         }
     }
 
-    /// <summary>Checks that adding the items keeps a top-k list within its size limit. It assumes the worst case, in which as many items as possible enter the list, so that the command cannot fail halfway.</summary>
+    /// <summary>
+    /// Checks that adding the items keeps a top-k list within its size limit. It assumes the worst case, in which as many items as possible enter the list, so
+    /// that the command cannot fail halfway.
+    /// </summary>
     private static bool HasRoomForItems(CommandContext context, Entry entry, int step)
     {
         (long total, long longest) = (0, 0);

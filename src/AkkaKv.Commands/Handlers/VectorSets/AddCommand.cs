@@ -13,7 +13,10 @@ internal static class AddCommand
 {
     private const int EfDefault = 200;
 
-    /// <summary>The memory that a vector set element needs per unit of the HNSW parameter M: the graph's lowest level has 2 * M links per element, each with an id and a distance.</summary>
+    /// <summary>
+    /// The memory that a vector set element needs per unit of the HNSW parameter M: the graph's lowest level has 2 * M links per element, each with an id and a
+    /// distance.
+    /// </summary>
     private const int BytesPerM = 2 * (sizeof(int) + sizeof(float));
 
     public static void Run(CommandContext context)

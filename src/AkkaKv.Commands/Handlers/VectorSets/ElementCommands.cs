@@ -52,7 +52,10 @@ internal static class ElementCommands
         }
     }
 
-    /// <summary>VLOAD key element attributes record: an AkkaKv command that loads one element of a vector set. Slot moves use it for sets that are too large for RESTORE.</summary>
+    /// <summary>
+    /// VLOAD key element attributes record: an AkkaKv command that loads one element of a vector set. Slot moves use it for sets that are too large for
+    /// RESTORE.
+    /// </summary>
     public static void Load(CommandContext context)
     {
         Arguments args = context.Args;

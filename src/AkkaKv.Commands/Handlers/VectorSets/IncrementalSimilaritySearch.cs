@@ -8,10 +8,14 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
 
-/// <summary>A VSIM search that runs incrementally between other requests, and looks up its key again each time it resumes. If the vector set is gone, the request is executed again from the start, and may then return another set's result, an empty result or a redirection.</summary>
+/// <summary>
+/// A VSIM search that runs incrementally between other requests, and looks up its key again each time it resumes. If the vector set is gone, the request is
+/// executed again from the start, and may then return another set's result, an empty result or a redirection.
+/// </summary>
 internal sealed class IncrementalSimilaritySearch
 {
-    // The most vector comparisons that a VSIM makes before yielding to other requests, if it has a filter or asks for many results. The limit is low because filtering or copying an element costs much more than comparing it.
+    // The most vector comparisons that a VSIM makes before yielding to other requests, if it has a filter or asks for many results. The limit is low because
+    // filtering or copying an element costs much more than comparing it.
     private const int CostlyComparisonsPerStep = 32;
     private const int ManyResults = 100;
     private const int ResultsPerStep = 256;
@@ -84,7 +88,10 @@ internal sealed class IncrementalSimilaritySearch
         }
     }
 
-    /// <summary>Compiles the VSIM filter into a program owned by this search. The thread's shared program cannot be used, because other commands overwrite it while the search is suspended.</summary>
+    /// <summary>
+    /// Compiles the VSIM filter into a program owned by this search. The thread's shared program cannot be used, because other commands overwrite it while the
+    /// search is suspended.
+    /// </summary>
     private FilterEvaluator? CreateFilter()
     {
         if (_filter is null)

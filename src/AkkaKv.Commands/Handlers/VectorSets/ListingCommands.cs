@@ -108,7 +108,10 @@ internal static class ListingCommands
         }
     }
 
-    /// <summary>Replies with distinct random elements of a vector set, using Floyd's sampling algorithm: it draws one random number per returned element, and every subset is equally likely.</summary>
+    /// <summary>
+    /// Replies with distinct random elements of a vector set, using Floyd's sampling algorithm: it draws one random number per returned element, and every
+    /// subset is equally likely.
+    /// </summary>
     private static void ReplyDistinct(CommandContext context, VectorSetView set, int count)
     {
         HashSet<int> drawn = count <= KeptRanks ? VectorWorkspace.OfThread.Drawn : new(count);

@@ -44,14 +44,18 @@ internal static class SimilarityCommand
             count, (int)Math.Clamp(options.Ef, count, set.Count),
             !options.HasFilter ? long.MaxValue : options.Effort > 0 ? options.Effort : (long)count * EffortPerResult, options.IsExact);
 
-        // For a client with CLIENT TRACKING, run the whole search without yielding. Otherwise the key could change during the search, and the invalidation would arrive before the reply that it invalidates.
+        // For a client with CLIENT TRACKING, run the whole search without yielding. Otherwise the key could change during the search, and the invalidation
+        // would arrive before the reply that it invalidates.
         if (!TryAnswerAtOnce(context, set, query, limits, options, mustBeShort: context.MayWait && context.Session.Tracking is null))
         {
             IncrementalSimilaritySearch.Start(context, set, query, limits, options);
         }
     }
 
-    /// <summary>Runs VSIM to completion without yielding to other requests. Returns false if <c>mustBeShort</c> is set and the search takes too long, which with a filter may turn out only while it runs.</summary>
+    /// <summary>
+    /// Runs VSIM to completion without yielding to other requests. Returns false if <c>mustBeShort</c> is set and the search takes too long, which with a
+    /// filter may turn out only while it runs.
+    /// </summary>
     private static bool TryAnswerAtOnce(
         CommandContext context, VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, in SimilarityOptions options, bool mustBeShort)
     {

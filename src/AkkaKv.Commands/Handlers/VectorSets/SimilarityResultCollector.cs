@@ -11,7 +11,8 @@ internal readonly record struct SimilarityMatchCopy(byte[] Name, float Distance,
 /// </summary>
 internal sealed class SimilarityResultCollector(int countMax, SimilarityOptions options) : IMatchCollector
 {
-    // The matches are ordered by the bitwise complement of their rank, so that the farthest is dequeued first. The queue and the name set are preallocated, because resizing them would make one step of the incremental search too slow.
+    // The matches are ordered by the bitwise complement of their rank, so that the farthest is dequeued first. The queue and the name set are preallocated,
+    // because resizing them would make one step of the incremental search too slow.
     private readonly PriorityQueue<SimilarityMatchCopy, long> _matches = new(countMax);
     private readonly HashSet<byte[]> _names = new(countMax, ByteKeyComparer.Instance);
 

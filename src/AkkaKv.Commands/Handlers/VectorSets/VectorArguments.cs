@@ -10,7 +10,10 @@ internal static class VectorArguments
 {
     private const int EfMax = 1_000_000;
 
-    /// <summary>The largest squared length allowed for a vector. Lengths are computed in single precision, and half of the largest float leaves room for rounding errors in any order of summation.</summary>
+    /// <summary>
+    /// The largest squared length allowed for a vector. Lengths are computed in single precision, and half of the largest float leaves room for rounding errors
+    /// in any order of summation.
+    /// </summary>
     private const double SquaredLengthMax = float.MaxValue / 2;
 
     public static ReadOnlySpan<byte> InvalidVector => "ERR invalid vector specification"u8;

@@ -46,7 +46,10 @@ internal sealed record QueryStage(string Name, string Fingerprint, ReadOnlyMemor
         return new QueryStage(context.Name(3), context.Name(4), inputs);
     }
 
-    /// <summary>A hash of a search index's definition, which is equal on shards that have the same definition. It covers the index's real name, since a query may name only an alias.</summary>
+    /// <summary>
+    /// A hash of a search index's definition, which is equal on shards that have the same definition. It covers the index's real name, since a query may name
+    /// only an alias.
+    /// </summary>
     public static string FingerprintOf(IndexDefinition index)
     {
         var words = new OwnedArguments(DefinitionWriter.ToArguments(index with { SkipsInitialScan = false }));

@@ -14,7 +14,10 @@ internal static class RoutedSearchRequests
     public static bool IsFromRouter(CommandContext context) =>
         context is { Session.IsRouted: true, IsInTransaction: false, IsInScript: false } && context.IsWord(0, context.Row.NameBytes.Span);
 
-    /// <summary>Wraps the handler of a command that describes search indexes. A shard without slots does not receive index changes, so it answers a router with TRYAGAIN, which makes the router wait for the next slot map.</summary>
+    /// <summary>
+    /// Wraps the handler of a command that describes search indexes. A shard without slots does not receive index changes, so it answers a router with
+    /// TRYAGAIN, which makes the router wait for the next slot map.
+    /// </summary>
     public static CommandHandler OfOwners(CommandHandler handler) => SearchCommand.Of(context =>
     {
         if (context is { Session.IsRouted: true, Engine.Cluster.HasSlots: false })

@@ -6,7 +6,11 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Search.Shards;
 
 /// <summary>The slots that one query searches: all that the shard owns when the request arrives.</summary>
-/// <remarks>Like any read, a query may start only if this node is allowed to serve its hash slots, which guarantees that the node has every write acknowledged earlier. Once started, the query needs only that those slots' keys stay on this node. A slot that moves here later is not searched, since the query may already have skipped some of its keys.</remarks>
+/// <remarks>
+/// Like any read, a query may start only if this node is allowed to serve its hash slots, which guarantees that the node has every write acknowledged earlier.
+/// Once started, the query needs only that those slots' keys stay on this node. A slot that moves here later is not searched, since the query may already have
+/// skipped some of its keys.
+/// </remarks>
 internal sealed class SearchedSlots
 {
     private const string Moving = "TRYAGAIN Slots of this shard are changing their owner; no partial result is given";
@@ -32,7 +36,10 @@ internal sealed class SearchedSlots
     /// <summary>The filter that restricts a query to the searched slots, for <see cref="QueryScope.Slots"/>.</summary>
     public SlotFilter? Filter { get; }
 
-    /// <summary>Returns the slot map, or throws if the map gives this shard no slots. A router may still query a node that has lost its slots or its disk, and must not rely on that node's search index definitions.</summary>
+    /// <summary>
+    /// Returns the slot map, or throws if the map gives this shard no slots. A router may still query a node that has lost its slots or its disk, and must not
+    /// rely on that node's search index definitions.
+    /// </summary>
     public static SlotMap RequireAny(ClusterState cluster) =>
         cluster.HasSlots ? cluster.NewestMap! : throw new SearchException("TRYAGAIN A shard's master does not have its slots; no partial result is given");
 
@@ -55,7 +62,10 @@ internal sealed class SearchedSlots
 
     public override string ToString() => Describe(_spans);
 
-    /// <summary>Throws if a hash slot that the query searches has moved to another shard. Each slot range records the slot map version that assigned it, so a range that moved away and back is detected too.</summary>
+    /// <summary>
+    /// Throws if a hash slot that the query searches has moved to another shard. Each slot range records the slot map version that assigned it, so a range that
+    /// moved away and back is detected too.
+    /// </summary>
     private void Check()
     {
         SlotMap map = _cluster.NewestMap!;

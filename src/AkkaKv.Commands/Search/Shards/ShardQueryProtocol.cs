@@ -17,7 +17,10 @@ public static class ShardQueryProtocol
     /// </summary>
     public const string Marker = "@@shard";
 
-    /// <summary>The first stage of a search query over several shards; it needs no results from other shards. Each master returns its text statistics if the query uses scores, and otherwise its partial result.</summary>
+    /// <summary>
+    /// The first stage of a search query over several shards; it needs no results from other shards. Each master returns its text statistics if the query uses
+    /// scores, and otherwise its partial result.
+    /// </summary>
     public const string Begin = "BEGIN";
 
     /// <summary>The scoring stage of a sharded query: the master gets the text statistics of all shards and returns its partial result.</summary>

@@ -12,7 +12,10 @@ namespace AkkaKv.Commands.Search.Shards;
 /// </summary>
 internal static class ShardedIndexDefinitionCommands
 {
-    /// <summary>Wraps the handler of a command that changes a search index definition. A router gets a three-part reply from it: the shard's slots, whether the change had already been made, and the command's usual reply.</summary>
+    /// <summary>
+    /// Wraps the handler of a command that changes a search index definition. A router gets a three-part reply from it: the shard's slots, whether the change
+    /// had already been made, and the command's usual reply.
+    /// </summary>
     /// <param name="change">The handler that changes the index definition, or throws a <see cref="SearchException"/>.</param>
     /// <param name="isInEffect">
     /// Whether <paramref name="change"/> would fail only because the same change was already made. Null if repeating the change succeeds anyway.
@@ -64,7 +67,10 @@ internal static class ShardedIndexDefinitionCommands
     /// <summary>Whether the named search index alias does not exist, so that FT.ALIASDEL has nothing left to do.</summary>
     public static bool LacksAlias(CommandContext context) => !context.Engine.Indexes.HasAlias(context.Name(1));
 
-    /// <summary>Whether a session is internal: it replays a replication stream or a file, imports a slot move, or belongs to a restore. A restore sends index definitions to every shard itself.</summary>
+    /// <summary>
+    /// Whether a session is internal: it replays a replication stream or a file, imports a slot move, or belongs to a restore. A restore sends index
+    /// definitions to every shard itself.
+    /// </summary>
     private static bool IsInternal(ClientSession session) =>
         session is { Kind: SessionKind.Master } or { Import: not null } or { IsBackupTool: true } or { IsImportSource: true };
 

@@ -54,7 +54,8 @@ internal static class ShardedSearchQueryHandler
         }
         catch (SearchException e)
         {
-            // Send the fingerprint of this shard's index definition with the error, so that the router can tell an invalid query from a definition that differs between shards.
+            // Send the fingerprint of this shard's index definition with the error, so that the router can tell an invalid query from a definition that differs
+            // between shards.
             WriteHead(context.Reply, fingerprint, nextStage: "", slots);
             context.Reply.Error(e.Message);
             return;
@@ -120,7 +121,10 @@ internal static class ShardedSearchQueryHandler
         }
     }
 
-    /// <summary>Merges the partial results of all shards into the client's reply. If the query opens a cursor, the cursor id includes one of this shard's hash slots, so that routers can find the cursor's shard.</summary>
+    /// <summary>
+    /// Merges the partial results of all shards into the client's reply. If the query opens a cursor, the cursor id includes one of this shard's hash slots, so
+    /// that routers can find the cursor's shard.
+    /// </summary>
     private static void Merge(CommandContext context, ClusterState cluster, QueryStage stage, IQueryRequest request)
     {
         SearchedSlots.RequireAny(cluster);

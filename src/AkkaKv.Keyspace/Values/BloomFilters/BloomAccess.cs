@@ -22,7 +22,9 @@ public static class BloomAccess
         MemoryMarshal.Write(header[BloomHeader.Length..], BloomLayer.For(capacity, isScaling ? errorRate / 2 : errorRate, options));
     }
 
-    /// <summary>Returns the total size in bytes of the bit arrays that a Bloom filter header describes; -1 if the header is corrupt or exceeds a limit.</summary>
+    /// <summary>
+    /// Returns the total size in bytes of the bit arrays that a Bloom filter header describes; -1 if the header is corrupt or exceeds a limit.
+    /// </summary>
     public static long Measure(ReadOnlySpan<byte> header) =>
         header.Length >= BloomHeader.Length && (header.Length - BloomHeader.Length) % BloomLayer.Length == 0
             ? MemoryMarshal.Read<BloomHeader>(header).Measure(LayersOf(header))

@@ -30,7 +30,9 @@ internal struct BloomHeader
     public BloomOptions Options;
     public uint Expansion;
 
-    /// <summary>The size in bytes of the Bloom filter that this header and <paramref name="layers"/> describe; -1 if they are inconsistent or exceed a limit.</summary>
+    /// <summary>
+    /// The size in bytes of the Bloom filter that this header and <paramref name="layers"/> describe; -1 if they are inconsistent or exceed a limit.
+    /// </summary>
     public readonly long Measure(ReadOnlySpan<BloomLayer> layers)
     {
         const BloomOptions known = BloomOptions.ExactSize | BloomOptions.WideHash | BloomOptions.NonScaling;

@@ -2,7 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Values.BloomFilters;
 
-/// <summary>The two hashes of an item in a Bloom filter. The item's ith bit position is (first + i * step) modulo the number of bits in the filter layer, where the sum wraps at 64 bits.</summary>
+/// <summary>
+/// The two hashes of an item in a Bloom filter. The item's ith bit position is (first + i * step) modulo the number of bits in the filter layer, where the sum
+/// wraps at 64 bits.
+/// </summary>
 internal readonly record struct BloomHash(ulong First, ulong Step)
 {
     private const ulong WideSeed = 0xc6a4a7935bd1e995;

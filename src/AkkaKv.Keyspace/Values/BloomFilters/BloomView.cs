@@ -53,7 +53,10 @@ public readonly unsafe struct BloomView
     /// <summary>Whether the Bloom filter reports an item as present. False positives occur at the filter's error rate.</summary>
     public bool Contains(ReadOnlySpan<byte> item) => Contains(BloomHash.Of(item, _root->Options));
 
-    /// <summary>Treats the Bloom filter's bit arrays as one byte sequence, and returns the bytes from <paramref name="offset"/> to the end of the bit array that contains it; empty if the offset is out of range.</summary>
+    /// <summary>
+    /// Treats the Bloom filter's bit arrays as one byte sequence, and returns the bytes from <paramref name="offset"/> to the end of the bit array that
+    /// contains it; empty if the offset is out of range.
+    /// </summary>
     public ReadOnlySpan<byte> DataFrom(long offset) => _root->Chain.From(offset);
 
     /// <summary>Writes the Bloom filter's header, which is everything but the bit arrays, in BF.SCANDUMP's format.</summary>

@@ -3,7 +3,9 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.CountMinSketches;
 
-/// <summary>Loads, saves and digests count-min sketches. An RDB file stores a sketch's width, depth and total count, followed by all its counters in one string.</summary>
+/// <summary>
+/// Loads, saves and digests count-min sketches. An RDB file stores a sketch's width, depth and total count, followed by all its counters in one string.
+/// </summary>
 internal sealed class CountMinOperations() : ModuleOperations("CMSk-TYPE", version: 0)
 {
     public override DataType Type => DataType.CountMin;

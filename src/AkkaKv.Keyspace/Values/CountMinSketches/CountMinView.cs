@@ -16,7 +16,9 @@ public readonly ref struct CountMinView
     /// </summary>
     public const int CountersMax = 500 * 1024 * 1024 / sizeof(uint);
 
-    /// <summary>The maximum number of rows of a count-min sketch, each of which costs one hash per item. The smallest allowed error probability needs only 149 rows.</summary>
+    /// <summary>
+    /// The maximum number of rows of a count-min sketch, each of which costs one hash per item. The smallest allowed error probability needs only 149 rows.
+    /// </summary>
     public const int DepthMax = 65_536;
 
     private readonly Span<byte> _bytes;

@@ -26,7 +26,9 @@ internal readonly unsafe struct CuckooBuckets(uint count, int size)
 
     public int Size => size;
 
-    /// <summary>Searches an item's two cuckoo filter buckets for the byte <paramref name="content"/>. Returns the address of the first match, or null.</summary>
+    /// <summary>
+    /// Searches an item's two cuckoo filter buckets for the byte <paramref name="content"/>. Returns the address of the first match, or null.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public byte* Find(byte* data, CuckooItem item, byte content)
     {
@@ -39,7 +41,10 @@ internal readonly unsafe struct CuckooBuckets(uint count, int size)
         new ReadOnlySpan<byte>(At(data, item.Home), size).Count(item.Fingerprint) + new ReadOnlySpan<byte>(At(data, item.Alternative), size)
             .Count(item.Fingerprint);
 
-    /// <summary>Inserts an item whose two cuckoo filter buckets are full, by evicting a fingerprint to its alternate bucket, which may evict another. Victims are chosen round-robin, not at random, so that replicas get the same result. If no free position is reached, undoes all moves and returns false.</summary>
+    /// <summary>
+    /// Inserts an item whose two cuckoo filter buckets are full, by evicting a fingerprint to its alternate bucket, which may evict another. Victims are chosen
+    /// round-robin, not at random, so that replicas get the same result. If no free position is reached, undoes all moves and returns false.
+    /// </summary>
     public bool TryDisplace(byte* data, CuckooItem item, int movesMax)
     {
         for (var move = 0; move < movesMax; move++)

@@ -2,7 +2,10 @@ using AkkaKv.Keyspace.Values.Filters;
 
 namespace AkkaKv.Keyspace.Values.CuckooFilters;
 
-/// <summary>Modifies a cuckoo filter. It tries layers and bucket positions in the same order as RedisBloom, so that the same commands produce the same bytes. The editor is valid as long as the key's database entry is.</summary>
+/// <summary>
+/// Modifies a cuckoo filter. It tries layers and bucket positions in the same order as RedisBloom, so that the same commands produce the same bytes. The editor
+/// is valid as long as the key's database entry is.
+/// </summary>
 public readonly unsafe struct CuckooEditor
 {
     // A cuckoo filter tries to empty and free its newest layer once the deletions exceed this fraction of its remaining items.
@@ -70,7 +73,10 @@ public readonly unsafe struct CuckooEditor
         return true;
     }
 
-    /// <summary>Compacts the cuckoo filter: moves fingerprints from newer layers into free bucket positions of older layers, and frees the newest layers if they become empty.</summary>
+    /// <summary>
+    /// Compacts the cuckoo filter: moves fingerprints from newer layers into free bucket positions of older layers, and frees the newest layers if they become
+    /// empty.
+    /// </summary>
     /// <param name="allLayers">Whether to go on compacting older layers of the cuckoo filter after one layer could not be emptied.</param>
     public void Compact(bool allLayers)
     {

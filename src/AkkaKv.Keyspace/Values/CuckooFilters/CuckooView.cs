@@ -55,7 +55,10 @@ public readonly unsafe struct CuckooView
         return count;
     }
 
-    /// <summary>Returns the cuckoo filter's bytes from <paramref name="offset"/> to the end of the sub-filter that contains that offset. The offset counts across all sub-filters; if it is out of range, the result is empty.</summary>
+    /// <summary>
+    /// Returns the cuckoo filter's bytes from <paramref name="offset"/> to the end of the sub-filter that contains that offset. The offset counts across all
+    /// sub-filters; if it is out of range, the result is empty.
+    /// </summary>
     public ReadOnlySpan<byte> DataFrom(long offset) => _root->Chain.From(offset);
 
     internal ReadOnlySpan<byte> DataOf(int index) => _root->Chain.Layers[index].Bytes;

@@ -12,6 +12,8 @@ public enum FilterInsertResult
     /// <summary>The item was not added, because the Bloom or cuckoo filter is full and was created as non-scaling.</summary>
     Full,
 
-    /// <summary>The item was not added, because the Bloom or cuckoo filter needs another layer (sub-filter) first. The caller decides whether the filter may grow.</summary>
+    /// <summary>
+    /// The item was not added, because the Bloom or cuckoo filter needs another layer (sub-filter) first. The caller decides whether the filter may grow.
+    /// </summary>
     NeedsLayer,
 }

@@ -15,7 +15,9 @@ internal unsafe struct FilterLayer<TShape>
     public readonly Span<byte> Bytes => new(Data, Length);
 }
 
-/// <summary>The layers (sub-filters) of a Bloom or cuckoo filter, oldest first. Each layer is a separate allocation, so growing the filter copies no data.</summary>
+/// <summary>
+/// The layers (sub-filters) of a Bloom or cuckoo filter, oldest first. Each layer is a separate allocation, so growing the filter copies no data.
+/// </summary>
 internal unsafe struct FilterLayerChain<TShape>
     where TShape : unmanaged
 {
@@ -61,7 +63,10 @@ internal unsafe struct FilterLayerChain<TShape>
         Layers = null;
     }
 
-    /// <summary>Treats the filter's layers as one byte sequence, and returns the bytes from <paramref name="offset"/> to the end of the layer that contains it; empty if the offset is out of range.</summary>
+    /// <summary>
+    /// Treats the filter's layers as one byte sequence, and returns the bytes from <paramref name="offset"/> to the end of the layer that contains it; empty if
+    /// the offset is out of range.
+    /// </summary>
     public readonly Span<byte> From(long offset)
     {
         for (var index = 0; index < Count && offset >= 0; offset -= Layers[index++].Length)

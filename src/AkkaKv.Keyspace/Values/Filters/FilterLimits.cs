@@ -24,7 +24,10 @@ public static class FilterLimits
     /// <summary>Bytes of one chunk of SCANDUMP, as in Redis.</summary>
     public const int ChunkBytesMax = 16 * 1024 * 1024;
 
-    /// <summary>Whether a Bloom or cuckoo filter with <paramref name="layers"/> sub-filters and <paramref name="bytes"/> bytes may grow by another sub-filter of <paramref name="added"/> bytes.</summary>
+    /// <summary>
+    /// Whether a Bloom or cuckoo filter with <paramref name="layers"/> sub-filters and <paramref name="bytes"/> bytes may grow by another sub-filter of
+    /// <paramref name="added"/> bytes.
+    /// </summary>
     public static bool AllowsLayer(int layers, long bytes, ulong added) =>
         layers < LayersMax && added is > 0 and <= LayerBytesMax && bytes + (long)added <= BytesMax;
 }

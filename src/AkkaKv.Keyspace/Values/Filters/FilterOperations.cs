@@ -11,7 +11,8 @@ namespace AkkaKv.Keyspace.Values.Filters;
 internal abstract unsafe class FilterOperations<TShape>(string moduleName, int version) : ModuleOperations(moduleName, version), IMultiBlockValueOperations
     where TShape : unmanaged
 {
-    // A larger Bloom or cuckoo filter is migrated to another server in chunks of this size. RESTORE cannot carry the largest filters, and needs memory for several copies of its payload.
+    // A larger Bloom or cuckoo filter is migrated to another server in chunks of this size. RESTORE cannot carry the largest filters, and needs memory for
+    // several copies of its payload.
     private const int MovedChunkBytes = 1024 * 1024;
 
     /// <summary>The name of the command that loads a filter's header or one chunk of its data.</summary>

@@ -60,7 +60,10 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
         return true;
     }
 
-    /// <summary>The listpack offset of the first hash field that has not expired, or of the listpack's end if all have. <paramref name="expired"/> receives the number of expired fields.</summary>
+    /// <summary>
+    /// The listpack offset of the first hash field that has not expired, or of the listpack's end if all have. <paramref name="expired"/> receives the number
+    /// of expired fields.
+    /// </summary>
     public static int FirstUnexpired(ReadOnlySpan<byte> pack, long nowMs, out int expired)
     {
         expired = 0;

@@ -194,7 +194,10 @@ public readonly unsafe ref struct HashView
         return new HashField(Listpack.Get(pack, at), Listpack.Get(pack, Listpack.Behind(pack, at)));
     }
 
-    /// <summary>Visits a few fields of the hash and returns the next cursor. A scan starts at cursor 0 and ends when 0 is returned. Every field that exists throughout the scan is visited at least once, even if the hash changes between calls. A listpack-encoded hash is visited in one call.</summary>
+    /// <summary>
+    /// Visits a few fields of the hash and returns the next cursor. A scan starts at cursor 0 and ends when 0 is returned. Every field that exists throughout
+    /// the scan is visited at least once, even if the hash changes between calls. A listpack-encoded hash is visited in one call.
+    /// </summary>
     public ulong Scan<TState>(ulong cursor, ref TState state, HashFieldVisitor<TState> visit)
     {
         if (!IsPacked)
@@ -216,7 +219,8 @@ public readonly unsafe ref struct HashView
 
     private HashField RandomUnexpired(ulong random)
     {
-        // For a hash stored as a hash table, draw random fields until one has not expired. For a listpack, or if all draws hit expired fields, iterate to a random index instead.
+        // For a hash stored as a hash table, draw random fields until one has not expired. For a listpack, or if all draws hit expired fields, iterate to a
+        // random index instead.
         for (var draw = 0; !IsPacked && draw < DrawsAtRandom; draw++)
         {
             var drawn = TableIteration.Random(Fields.Table, random).Entry;

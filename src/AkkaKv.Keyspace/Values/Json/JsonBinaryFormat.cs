@@ -37,7 +37,8 @@ internal static unsafe class JsonBinaryFormat
     public const byte Float32 = 0xC8;
     public const byte Float64 = 0xC9;
 
-    // Tag bytes which say that a JSON value is stored in separately allocated memory. They occur only in the fixed-size cells that hold the children of a large array or object, never inside a contiguously encoded JSON value.
+    // Tag bytes which say that a JSON value is stored in separately allocated memory. They occur only in the fixed-size cells that hold the children of a large
+    // array or object, never inside a contiguously encoded JSON value.
     public const byte Box = 0xCA;
     public const byte ArrayTable = 0xCB;
     public const byte ObjectTable = 0xCC;
@@ -131,7 +132,10 @@ internal static unsafe class JsonBinaryFormat
     /// </summary>
     public static byte SizeClassOf(byte* cell) => (byte)(Read<ulong>(cell) >> AddressBits);
 
-    /// <summary>Makes the fixed-size cell that represents a JSON value point to separately allocated memory. That memory holds either one encoded value or the children of a large array or object.</summary>
+    /// <summary>
+    /// Makes the fixed-size cell that represents a JSON value point to separately allocated memory. That memory holds either one encoded value or the children
+    /// of a large array or object.
+    /// </summary>
     public static void Refer(byte* cell, byte tag, byte* block, byte sizeClass) => Write(cell, tag, (ulong)block | ((ulong)sizeClass << AddressBits));
 
     /// <summary>Reads the number that follows a JSON value's tag byte.</summary>

@@ -97,14 +97,19 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
         Buffer.MemoryCopy(successor, cell, JsonBinaryFormat.CellSize, JsonBinaryFormat.CellSize);
     }
 
-    /// <summary>Ensures that a JSON array or object stored as a table has room to append more children, and returns the table. The positions of object members may change.</summary>
+    /// <summary>
+    /// Ensures that a JSON array or object stored as a table has room to append more children, and returns the table. The positions of object members may
+    /// change.
+    /// </summary>
     public JsonTable* MakeRoom(byte* cell, int rows)
     {
         var table = JsonTable.Of(cell);
         return table->Skipped + table->Rows + rows <= table->Capacity ? table : Rebuild(cell, table->Count + rows);
     }
 
-    /// <summary>Shrinks the allocation of a JSON array or object that uses less than a quarter of its capacity. The positions of object members may change.</summary>
+    /// <summary>
+    /// Shrinks the allocation of a JSON array or object that uses less than a quarter of its capacity. The positions of object members may change.
+    /// </summary>
     public void Shrink(byte* cell)
     {
         var table = JsonTable.Of(cell);
@@ -119,7 +124,8 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
         }
         catch (OutOfMemoryException)
         {
-            // There is no memory for a smaller block, so the array or object keeps its current one. Removing JSON values must succeed even when memory is exhausted.
+            // There is no memory for a smaller block, so the array or object keeps its current one. Removing JSON values must succeed even when memory is
+            // exhausted.
         }
     }
 
@@ -130,7 +136,10 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
         FreeSome(cell, ref unlimited);
     }
 
-    /// <summary>Frees part of the JSON value in a table cell, at one unit of the budget per array element or object member. Returns false if the budget runs out; the half-freed value may then only be passed to this method again.</summary>
+    /// <summary>
+    /// Frees part of the JSON value in a table cell, at one unit of the budget per array element or object member. Returns false if the budget runs out; the
+    /// half-freed value may then only be passed to this method again.
+    /// </summary>
     public bool FreeSome(byte* cell, ref int budget)
     {
         if (JsonBinaryFormat.IsTable(cell))

@@ -79,7 +79,9 @@ internal sealed unsafe class JsonBuilder
         }
     }
 
-    /// <summary>Appends a JSON floating-point number with the value <paramref name="digits"/> divided by ten to the power of <paramref name="scale"/>.</summary>
+    /// <summary>
+    /// Appends a JSON floating-point number with the value <paramref name="digits"/> divided by ten to the power of <paramref name="scale"/>.
+    /// </summary>
     public void Decimal(int digits, int scale) => Number(JsonBinaryFormat.Decimal + scale, digits);
 
     public void String(ReadOnlySpan<byte> text)
@@ -103,7 +105,9 @@ internal sealed unsafe class JsonBuilder
 
     public void EndArray(int start) => EndContainer(start, JsonBinaryFormat.Array);
 
-    /// <summary>Ends the JSON object being built. For duplicate names, the first member keeps its position and gets the value of the last, as in Redis.</summary>
+    /// <summary>
+    /// Ends the JSON object being built. For duplicate names, the first member keeps its position and gets the value of the last, as in Redis.
+    /// </summary>
     public void EndObject(int start, int members)
     {
         if (members > 1)
@@ -129,7 +133,10 @@ internal sealed unsafe class JsonBuilder
         }
     }
 
-    /// <summary>Shifts the bytes of a JSON value, which begin at <paramref name="start"/>, to make room for a header of the given size in front of them. Returns a pointer to the header.</summary>
+    /// <summary>
+    /// Shifts the bytes of a JSON value, which begin at <paramref name="start"/>, to make room for a header of the given size in front of them. Returns a
+    /// pointer to the header.
+    /// </summary>
     private byte* ResizeHead(int start, int headSize, out int length)
     {
         length = Length - start;

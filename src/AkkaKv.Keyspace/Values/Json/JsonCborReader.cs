@@ -4,7 +4,10 @@ using System.Text.Unicode;
 namespace AkkaKv.Keyspace.Values.Json;
 
 /// <summary>Reads the CBOR in which Redis 8.8 saves a document. Arrays of one number type are typed arrays (RFC 8746), little-endian.</summary>
-/// <remarks>System.Formats.Cbor is not used, because it allows only 64 levels of nesting unless a process-wide switch is set, and a node embedded in another application must not set that switch.</remarks>
+/// <remarks>
+/// System.Formats.Cbor is not used, because it allows only 64 levels of nesting unless a process-wide switch is set, and a node embedded in another application
+/// must not set that switch.
+/// </remarks>
 internal static class JsonCborReader
 {
     // The low five bits of a CBOR item's first byte are a number if below this value; otherwise they give the size of the number that follows.
@@ -231,7 +234,10 @@ internal static class JsonCborReader
         }
     }
 
-    /// <summary>Aborts loading an oversized JSON document early. The binary encoding is less than twice the size of the JSON text, so no document within the text size limit is refused.</summary>
+    /// <summary>
+    /// Aborts loading an oversized JSON document early. The binary encoding is less than twice the size of the JSON text, so no document within the text size
+    /// limit is refused.
+    /// </summary>
     private static void ThrowIfTooLarge(JsonBuilder builder)
     {
         if (builder.Length > 2 * JsonLimits.TextSizeMax)

@@ -2,13 +2,21 @@ using System.Diagnostics;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>Locates a value to be edited in a JSON document, together with the enclosing arrays and objects whose stored lengths must be adjusted if its size changes.</summary>
+/// <summary>
+/// Locates a value to be edited in a JSON document, together with the enclosing arrays and objects whose stored lengths must be adjusted if its size changes.
+/// </summary>
 internal unsafe ref struct JsonEditTarget
 {
-    /// <summary>Points to the fixed-size cell, in the innermost large JSON array or object, that holds or contains the edited value. Null if the whole document is stored as one contiguous byte sequence.</summary>
+    /// <summary>
+    /// Points to the fixed-size cell, in the innermost large JSON array or object, that holds or contains the edited value. Null if the whole document is
+    /// stored as one contiguous byte sequence.
+    /// </summary>
     public byte* Cell;
 
-    /// <summary>The start of the contiguously stored JSON data that the edit falls in: the value in <see cref="Cell"/>, or the whole document if it is stored contiguously. It is either the edited <see cref="Value"/> itself, or an array or object that contains it.</summary>
+    /// <summary>
+    /// The start of the contiguously stored JSON data that the edit falls in: the value in <see cref="Cell"/>, or the whole document if it is stored
+    /// contiguously. It is either the edited <see cref="Value"/> itself, or an array or object that contains it.
+    /// </summary>
     public byte* Outer;
 
     /// <summary>The address of the JSON value that the edit targets.</summary>
@@ -19,7 +27,9 @@ internal unsafe ref struct JsonEditTarget
     /// </summary>
     public ReadOnlySpan<int> Steps;
 
-    /// <summary>Finds the value in a JSON document at <paramref name="location"/>, a list of child positions with one per nesting level. The value must exist.</summary>
+    /// <summary>
+    /// Finds the value in a JSON document at <paramref name="location"/>, a list of child positions with one per nesting level. The value must exist.
+    /// </summary>
     public static JsonEditTarget Find(EntryBlock entry, ReadOnlySpan<int> location)
     {
         var cell = entry.ValueAddress;
@@ -65,7 +75,10 @@ internal unsafe ref struct JsonEditTarget
         return child;
     }
 
-    /// <summary>After an edit has resized a JSON value, adds the growth to the stored length of each packed array or object around it. Returns the value's address. The bytes before the value must already be at their final address.</summary>
+    /// <summary>
+    /// After an edit has resized a JSON value, adds the growth to the stored length of each packed array or object around it. Returns the value's address. The
+    /// bytes before the value must already be at their final address.
+    /// </summary>
     /// <param name="outer">The current address of the packed JSON array or object that contains the edited value; see <see cref="Outer"/>.</param>
     /// <param name="growth">The number of bytes by which the edited JSON value has grown.</param>
     public readonly byte* AdjustContainers(byte* outer, int growth)
@@ -98,6 +111,7 @@ internal unsafe ref struct JsonEditTarget
         return *container == JsonBinaryFormat.Object ? child + JsonBinaryFormat.SizeOf(child) : child;
     }
 
-    // The exception for a position that does not exist in the JSON document. Release builds check this too, because a stale position would overwrite the memory of other keys.
+    // The exception for a position that does not exist in the JSON document. Release builds check this too, because a stale position would overwrite the memory
+    // of other keys.
     private static ArgumentOutOfRangeException NoSuchChild() => new("location", "The document has no value at this location.");
 }

@@ -2,8 +2,15 @@ using System.Diagnostics;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>Edits a JSON document in place. The caller must check <see cref="JsonLimits"/> first. The editor is valid until a key is added to or removed from the database.</summary>
-/// <remarks>A <i>location</i> identifies a JSON value by the <see cref="JsonChild.Position"/> of each child on the path from the root. An edit invalidates every <see cref="JsonValue"/> of the document, and the locations inside the edited value; all other locations stay valid. New values must come from a <see cref="JsonParser"/>.</remarks>
+/// <summary>
+/// Edits a JSON document in place. The caller must check <see cref="JsonLimits"/> first. The editor is valid until a key is added to or removed from the
+/// database.
+/// </summary>
+/// <remarks>
+/// A <i>location</i> identifies a JSON value by the <see cref="JsonChild.Position"/> of each child on the path from the root. An edit invalidates every
+/// <see cref="JsonValue"/> of the document, and the locations inside the edited value; all other locations stay valid. New values must come from a
+/// <see cref="JsonParser"/>.
+/// </remarks>
 public readonly unsafe struct JsonEditor
 {
     private readonly ValueLocation _location;
@@ -177,7 +184,8 @@ public readonly unsafe struct JsonEditor
         var headSize = JsonBinaryFormat.StringHeadSize(length);
         var growth = headSize - oldHeadSize + text.Length;
 
-        // Only a JSON string that has its own allocation may grow to any length. If the string is embedded in a contiguously encoded array or object and would exceed its size limit, split that container first.
+        // Only a JSON string that has its own allocation may grow to any length. If the string is embedded in a contiguously encoded array or object and would
+        // exceed its size limit, split that container first.
         while ((target.Cell == null || !target.Steps.IsEmpty) && !Fits(target, growth))
         {
             target = Unpack(target, location);
@@ -216,7 +224,10 @@ public readonly unsafe struct JsonEditor
         return target;
     }
 
-    /// <summary>Makes room for a JSON value to grow inside a contiguously encoded container. The container gets its own allocation or, if it already has one, is converted to a table with one row per child. Returns the edited value's new location.</summary>
+    /// <summary>
+    /// Makes room for a JSON value to grow inside a contiguously encoded container. The container gets its own allocation or, if it already has one, is
+    /// converted to a table with one row per child. Returns the edited value's new location.
+    /// </summary>
     private JsonEditTarget Unpack(scoped in JsonEditTarget target, ReadOnlySpan<int> location)
     {
         if (target.Cell == null)
@@ -252,7 +263,10 @@ public readonly unsafe struct JsonEditor
         CountText(-textSize);
     }
 
-    /// <summary>Resizes a range of bytes inside a contiguously encoded JSON value, and returns its address for the caller to fill. An <paramref name="offset"/> of 0 replaces the whole value; any other offset is inside the value's content.</summary>
+    /// <summary>
+    /// Resizes a range of bytes inside a contiguously encoded JSON value, and returns its address for the caller to fill. An <paramref name="offset"/> of 0
+    /// replaces the whole value; any other offset is inside the value's content.
+    /// </summary>
     private byte* Splice(in JsonEditTarget target, int offset, int removed, int added)
     {
         var growth = added - removed;
@@ -294,7 +308,8 @@ public readonly unsafe struct JsonEditor
         }
         catch (OutOfMemoryException)
         {
-            // There is no memory for a smaller allocation. The edit has already shifted the JSON document's bytes and cannot be abandoned, so keep the existing allocation.
+            // There is no memory for a smaller allocation. The edit has already shifted the JSON document's bytes and cannot be abandoned, so keep the existing
+            // allocation.
             if (target.Cell == null)
             {
                 _location.Block.SetValueLength(size);

@@ -37,7 +37,10 @@ internal static class JsonFloatText
         return Write(double.IsNegative(value), text[..^1], point + exponent, target);
     }
 
-    /// <summary>Formats a JSON number stored as a <see cref="JsonBinaryFormat.Decimal"/> by writing its digits directly. It has at most ten digits, so no shorter text parses to the same double.</summary>
+    /// <summary>
+    /// Formats a JSON number stored as a <see cref="JsonBinaryFormat.Decimal"/> by writing its digits directly. It has at most ten digits, so no shorter text
+    /// parses to the same double.
+    /// </summary>
     public static int Write(int digits, int scale, Span<byte> target)
     {
         Span<byte> text = stackalloc byte[Room];

@@ -1,6 +1,8 @@
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>The size and nesting limits of a JSON document. They depend only on the document's content, so a master and its replicas refuse the same writes.</summary>
+/// <summary>
+/// The size and nesting limits of a JSON document. They depend only on the document's content, so a master and its replicas refuse the same writes.
+/// </summary>
 public static class JsonLimits
 {
     /// <summary>The maximum nesting depth of JSON arrays and objects, as in Redis.</summary>

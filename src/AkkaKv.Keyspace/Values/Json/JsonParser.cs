@@ -90,7 +90,8 @@ public sealed class JsonParser
 
     private bool Finish(out JsonValue value, [NotNullWhen(false)] ref string? error)
     {
-        // Measure the JSON text only if it could exceed the size limit. One byte of the binary form expands to at most the text length of a float, so a short value is always within the limit.
+        // Measure the JSON text only if it could exceed the size limit. One byte of the binary form expands to at most the text length of a float, so a short
+        // value is always within the limit.
         var mayBeTooLarge = (long)_builder.Length * JsonValueMetrics.FloatTextSize > JsonLimits.TextSizeMax;
         value = error is null ? _builder.Finish() : default;
         if (error is null && mayBeTooLarge && value.TextSize > JsonLimits.TextSizeMax)

@@ -9,7 +9,10 @@ namespace AkkaKv.Keyspace.Values.Json;
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 internal unsafe struct JsonRoot
 {
-    /// <summary>The JSON document's root value. It is the first field so that the root is at the start of the key's value both in large documents, which have this header, and in small ones, which do not.</summary>
+    /// <summary>
+    /// The JSON document's root value. It is the first field so that the root is at the start of the key's value both in large documents, which have this
+    /// header, and in small ones, which do not.
+    /// </summary>
     public fixed byte Cell[JsonBinaryFormat.CellSize];
 
     /// <summary>The total size in bytes of all memory blocks allocated for the JSON document's contents.</summary>

@@ -9,7 +9,10 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// </summary>
 internal unsafe struct JsonTable
 {
-    /// <summary>Hashes the member names of JSON objects. Its seed comes from .NET's string hashing, which is randomized per process, so clients cannot choose names that collide. The seed affects only speed, never results.</summary>
+    /// <summary>
+    /// Hashes the member names of JSON objects. Its seed comes from .NET's string hashing, which is randomized per process, so clients cannot choose names that
+    /// collide. The seed affects only speed, never results.
+    /// </summary>
     public static readonly KeyHasher NameHasher = new(
         ((ulong)(uint)"json".GetHashCode(StringComparison.Ordinal) << 32) | (uint)"name".GetHashCode(StringComparison.Ordinal));
 
@@ -22,7 +25,9 @@ internal unsafe struct JsonTable
     /// <summary>The number of rows that fit into the JSON table's block.</summary>
     public int Capacity;
 
-    /// <summary>The number of unused rows before the first row of a JSON table. They let an array's first element be removed without moving the others.</summary>
+    /// <summary>
+    /// The number of unused rows before the first row of a JSON table. They let an array's first element be removed without moving the others.
+    /// </summary>
     public int Skipped;
 
     /// <summary>The number of slots in a JSON object's hash index, a power of two; 0 for an array.</summary>

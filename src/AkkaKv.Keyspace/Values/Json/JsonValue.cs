@@ -70,7 +70,10 @@ public readonly unsafe struct JsonValue
     /// <summary>The content of a <see cref="JsonKind.String"/>, without quotes and escapes.</summary>
     public ReadOnlySpan<byte> Text => JsonBinaryFormat.TextOf(_at);
 
-    /// <summary>The number of elements of a JSON array or members of a JSON object; 0 for a scalar. In the packed form the count is not stored, so each call scans the value.</summary>
+    /// <summary>
+    /// The number of elements of a JSON array or members of a JSON object; 0 for a scalar. In the packed form the count is not stored, so each call scans the
+    /// value.
+    /// </summary>
     public int Count
     {
         get

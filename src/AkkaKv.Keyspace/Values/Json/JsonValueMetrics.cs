@@ -5,7 +5,10 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// <summary>Computations that traverse a whole JSON value: depth, sizes and equality.</summary>
 internal static unsafe class JsonValueMetrics
 {
-    /// <summary>The text length assumed for every float in a JSON value: that of the longest, <c>-2.2250738585072014e-308</c>. Formatting each float only to measure it would be slow.</summary>
+    /// <summary>
+    /// The text length assumed for every float in a JSON value: that of the longest, <c>-2.2250738585072014e-308</c>. Formatting each float only to measure it
+    /// would be slow.
+    /// </summary>
     public const int FloatTextSize = 24;
 
     public static int DepthOf(JsonValue value)

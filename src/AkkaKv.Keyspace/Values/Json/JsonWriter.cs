@@ -15,7 +15,10 @@ public readonly ref struct JsonFormat(ReadOnlySpan<byte> indent, ReadOnlySpan<by
     public ReadOnlySpan<byte> Space { get; } = space;
 }
 
-/// <summary>Writes JSON text without allocating. It writes whole values, and can wrap them in arrays and objects. Reset the writer after each command, because until then it keeps the memory used for a long text.</summary>
+/// <summary>
+/// Writes JSON text without allocating. It writes whole values, and can wrap them in arrays and objects. Reset the writer after each command, because until
+/// then it keeps the memory used for a long text.
+/// </summary>
 public sealed unsafe class JsonWriter
 {
     /// <summary>The maximum length of the JSON text in bytes, which is the maximum length of a RESP string.</summary>

@@ -86,7 +86,8 @@ internal sealed unsafe class ScratchBuffer
         var room = (int)Math.Clamp(needed + (needed / 2), 4 * PinnedSize, int.MaxValue);
         if (_blocks.Count > 0 && _blocks[^1] == (nint)Start)
         {
-            // Growing the buffer's current memory block with realloc may move the block. That is safe here, because no caller holds finished content in that block.
+            // Growing the buffer's current memory block with realloc may move the block. That is safe here, because no caller holds finished content in that
+            // block.
             _blocks[^1] = (nint)NativeMemory.Realloc(Start, (nuint)room);
         }
         else

@@ -207,7 +207,10 @@ public readonly unsafe ref struct ListEditor
         }
     }
 
-    /// <summary>Whether the list can remain a single listpack after an entry of the given size is added. If it has to grow beyond that, this method converts it to a linked list of listpack nodes.</summary>
+    /// <summary>
+    /// Whether the list can remain a single listpack after an entry of the given size is added. If it has to grow beyond that, this method converts it to a
+    /// linked list of listpack nodes.
+    /// </summary>
     private bool KeepsPacked(int size, bool isAtFront)
     {
         if (!IsPacked)

@@ -6,7 +6,10 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>A node of the linked list that stores a large Redis list. It is one memory block of consecutive listpack entries with free space on both sides, so that a push or pop at either end moves nothing. Offsets count from the start of the block.</summary>
+/// <summary>
+/// A node of the linked list that stores a large Redis list. It is one memory block of consecutive listpack entries with free space on both sides, so that a
+/// push or pop at either end moves nothing. Offsets count from the start of the block.
+/// </summary>
 internal readonly unsafe struct ListNode
 {
     /// <summary>The size in bytes of the header of each node of a large list.</summary>
@@ -75,7 +78,10 @@ internal readonly unsafe struct ListNode
     /// <summary>Whether both handles refer to the same node of a large list.</summary>
     public bool Is(ListNode other) => _head == other._head;
 
-    /// <summary>Allocates an empty node of a large list, with room for <paramref name="length"/> bytes of elements. <see cref="SetRoomBefore"/> sets where in the node they start.</summary>
+    /// <summary>
+    /// Allocates an empty node of a large list, with room for <paramref name="length"/> bytes of elements. <see cref="SetRoomBefore"/> sets where in the node
+    /// they start.
+    /// </summary>
     public static ListNode Create(NativeHeap heap, int length)
     {
         var block = heap.Allocate((long)length + HeadSize, out var sizeClass);
@@ -134,7 +140,10 @@ internal readonly unsafe struct ListNode
         _head->Count++;
     }
 
-    /// <summary>Inserts an element of the given encoded size at byte offset <paramref name="at"/> in this node of a large list, and returns the element's offset. The node must have room at one end; if both ends do, the side with fewer bytes is shifted.</summary>
+    /// <summary>
+    /// Inserts an element of the given encoded size at byte offset <paramref name="at"/> in this node of a large list, and returns the element's offset. The
+    /// node must have room at one end; if both ends do, the side with fewer bytes is shifted.
+    /// </summary>
     public int Insert(int at, Element element, int size)
     {
         Debug.Assert(at >= Start && at <= End && (size <= RoomBefore || size <= RoomBehind));
@@ -189,14 +198,19 @@ internal readonly unsafe struct ListNode
         _head->Count -= count;
     }
 
-    /// <summary>Truncates this node of a large list at byte offset <paramref name="at"/>. <paramref name="count"/> is the number of elements that this removes.</summary>
+    /// <summary>
+    /// Truncates this node of a large list at byte offset <paramref name="at"/>. <paramref name="count"/> is the number of elements that this removes.
+    /// </summary>
     public void Cut(int at, int count)
     {
         _head->End = at;
         _head->Count -= count;
     }
 
-    /// <summary>Removes up to <paramref name="budget"/> elements equal to <paramref name="element"/> from this node of a large list, searching from the front or the end. Returns the number removed.</summary>
+    /// <summary>
+    /// Removes up to <paramref name="budget"/> elements equal to <paramref name="element"/> from this node of a large list, searching from the front or the
+    /// end. Returns the number removed.
+    /// </summary>
     public int RemoveEqual(Element element, bool fromEnd, ref long budget)
     {
         var removed = 0;
@@ -245,7 +259,10 @@ internal readonly unsafe struct ListNode
         return removed;
     }
 
-    /// <summary>The byte offset of the element with the given index in this node of a large list, found by scanning from the nearer end. An index of <see cref="Count"/> gives the offset past the last element.</summary>
+    /// <summary>
+    /// The byte offset of the element with the given index in this node of a large list, found by scanning from the nearer end. An index of <see cref="Count"/>
+    /// gives the offset past the last element.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Seek(int index)
     {

@@ -56,7 +56,9 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Appends a new node to the list and fills it with already encoded listpack entries, which may take at most <see cref="ListNodeLimit.Length"/> bytes.</summary>
+    /// <summary>
+    /// Appends a new node to the list and fills it with already encoded listpack entries, which may take at most <see cref="ListNodeLimit.Length"/> bytes.
+    /// </summary>
     /// <param name="entries">The encoded listpack entries to append.</param>
     /// <param name="count">The number of listpack entries; not 0.</param>
     /// <param name="roomBefore">Bytes to leave free in the new node before the entries.</param>
@@ -188,7 +190,10 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
 
     private bool Admits(ListNode node, int size) => node.Count < limit.Count && node.Length + size <= limit.Length;
 
-    /// <summary>Makes room at one end of a list node that is below its size limit. If half of the node is free, its entries are shifted; otherwise it is moved to a larger memory block.</summary>
+    /// <summary>
+    /// Makes room at one end of a list node that is below its size limit. If half of the node is free, its entries are shifted; otherwise it is moved to a
+    /// larger memory block.
+    /// </summary>
     private bool TryMakeRoom(ref ListNode node, int size, bool behind)
     {
         var room = node.Capacity - ListNode.HeadSize;
@@ -237,7 +242,9 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
         return ListNode.Create(heap, (int)Math.Max(length, size));
     }
 
-    /// <summary>Inserts an element at a byte offset in a list node, and updates the node and offset arguments to where the element was actually stored.</summary>
+    /// <summary>
+    /// Inserts an element at a byte offset in a list node, and updates the node and offset arguments to where the element was actually stored.
+    /// </summary>
     private void InsertAt(ref ListNode node, ref int at, Element element)
     {
         var size = ListpackEntry.Size(element);
@@ -246,7 +253,8 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
             return;
         }
 
-        // The list node is full, so the new element is inserted before or after it. If the insertion point is in the middle of the node, the node is split there first.
+        // The list node is full, so the new element is inserted before or after it. If the insertion point is in the middle of the node, the node is split
+        // there first.
         if (at == node.Start)
         {
             var previous = node.Previous;

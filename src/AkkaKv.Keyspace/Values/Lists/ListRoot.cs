@@ -23,7 +23,9 @@ internal unsafe struct ListRoot
     /// <summary>Bytes of the heap that the list's nodes take.</summary>
     public long Bytes;
 
-    /// <summary>The id by which <see cref="Snapshots.LargeValueSnapshotRegistry"/> finds the snapshots that are iterating over this list; 0 if there are none.</summary>
+    /// <summary>
+    /// The id by which <see cref="Snapshots.LargeValueSnapshotRegistry"/> finds the snapshots that are iterating over this list; 0 if there are none.
+    /// </summary>
     public uint SnapshotLink;
 
     /// <summary>Whether Redis 8 would call the list a quicklist: it has outgrown one listpack, and has not shrunk to half of one since.</summary>

@@ -104,7 +104,9 @@ public readonly unsafe ref struct ListView
         return new ListReverseEnumerator(node, node.Seek((int)first + 1), count);
     }
 
-    /// <summary>Finds the quicklist node that holds the element at an index, searching from the nearer end of the list, and makes the index relative to that node.</summary>
+    /// <summary>
+    /// Finds the quicklist node that holds the element at an index, searching from the nearer end of the list, and makes the index relative to that node.
+    /// </summary>
     internal static ListNode FindNode(ListRoot* root, ref long index)
     {
         if (index <= root->Count / 2)

@@ -40,7 +40,8 @@ public ref struct QuicklistNodeEnumerator(ListView list, long plainLength)
             _restCount = _pieces.Count;
         }
 
-        // Skip the search for long elements if the remaining entries together are shorter than the threshold for a plain quicklist node. That is safe because an element is never longer than its listpack entry, except for an integer.
+        // Skip the search for long elements if the remaining entries together are shorter than the threshold for a plain quicklist node. That is safe because
+        // an element is never longer than its listpack entry, except for an integer.
         var (length, count) = Math.Max(_rest.Length, Element.ScratchSize) < plainLength ? (_rest.Length, _restCount) : BeforePlain();
         IsPlain = count == 0;
         if (IsPlain)

@@ -151,7 +151,10 @@ internal static class Intset
         return true;
     }
 
-    /// <summary>Re-encodes all integers of the intset in a larger width, leaving a gap for one new integer. It works from last to first, so that no integer is overwritten before it is read.</summary>
+    /// <summary>
+    /// Re-encodes all integers of the intset in a larger width, leaving a gap for one new integer. It works from last to first, so that no integer is
+    /// overwritten before it is read.
+    /// </summary>
     private static void Widen(Span<byte> buffer, int oldWidth, int width, int count, int gap)
     {
         // An integer that needs a larger width is smaller or greater than all integers in the intset, so it is inserted at one end.

@@ -137,7 +137,10 @@ internal static class Listpack
         return at + ListpackEntry.SizeAt(in EntryAt(pack, at));
     }
 
-    /// <summary>Returns the offset of the first listpack entry at or after <paramref name="from"/> that equals the element, or -1. After each comparison, <paramref name="skip"/> entries are skipped, such as a hash's values. If <paramref name="from"/> is -1, nothing is found.</summary>
+    /// <summary>
+    /// Returns the offset of the first listpack entry at or after <paramref name="from"/> that equals the element, or -1. After each comparison,
+    /// <paramref name="skip"/> entries are skipped, such as a hash's values. If <paramref name="from"/> is -1, nothing is found.
+    /// </summary>
     public static int Find(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> element, int from, int skip) => Find(pack, Element.Canonical(element), from, skip);
 
     /// <summary>Finds the offset of an element in a listpack, or -1. The element must already be in <see cref="Element.Canonical"/> form.</summary>
@@ -166,7 +169,10 @@ internal static class Listpack
     /// <summary>Bytes that an integer takes in a listpack, including the trailing length field.</summary>
     public static int EncodedSize(long integer) => ListpackEntry.Size(integer);
 
-    /// <summary>Inserts an element into a listpack at the offset of an entry or of the terminator, and returns the listpack's new size. The buffer must have room for <see cref="EncodedSize(ReadOnlySpan{byte})"/> more bytes.</summary>
+    /// <summary>
+    /// Inserts an element into a listpack at the offset of an entry or of the terminator, and returns the listpack's new size. The buffer must have room for
+    /// <see cref="EncodedSize(ReadOnlySpan{byte})"/> more bytes.
+    /// </summary>
     public static int Insert(Span<byte> buffer, int at, ReadOnlySpan<byte> element) => Insert(buffer, at, Element.Canonical(element));
 
     /// <summary>Inserts an element into a listpack without converting text to an integer. The element must not point into the buffer.</summary>
@@ -291,7 +297,9 @@ internal static class Listpack
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int AtOrNone(ReadOnlySpan<byte> pack, int at) => EntryAt(pack, at) == ListpackEntry.End ? -1 : at;
 
-    /// <summary>Opens a gap in a listpack at an offset, and increases the header's entry count by the number of entries that the caller will write there.</summary>
+    /// <summary>
+    /// Opens a gap in a listpack at an offset, and increases the header's entry count by the number of entries that the caller will write there.
+    /// </summary>
     private static int OpenGap(Span<byte> buffer, int at, int size, int count)
     {
         var total = TotalBytes(buffer);

@@ -199,7 +199,8 @@ internal static class ListpackEntry
         _ => 9,
     };
 
-    // The size in bytes of a listpack entry's trailing length field. To match Redis, the lengths 16,383, 2,097,151 and 268,435,455 take one byte more than they need.
+    // The size in bytes of a listpack entry's trailing length field. To match Redis, the lengths 16,383, 2,097,151 and 268,435,455 take one byte more than they
+    // need.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int BackLengthSize(long bodySize) => bodySize switch
     {
@@ -210,7 +211,9 @@ internal static class ListpackEntry
         _ => MaxBackLength,
     };
 
-    /// <summary>The size in bytes of a listpack entry without its trailing back-length field. The span must contain the entry's whole encoding header.</summary>
+    /// <summary>
+    /// The size in bytes of a listpack entry without its trailing back-length field. The span must contain the entry's whole encoding header.
+    /// </summary>
     private static long BodySize(ReadOnlySpan<byte> entry) => entry[0] switch
     {
         < SixBitText => 1,

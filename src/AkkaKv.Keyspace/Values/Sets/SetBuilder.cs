@@ -15,7 +15,8 @@ public unsafe ref struct SetBuilder
     private readonly Database _database;
     private readonly DatabaseContents _contents;
 
-    // A stand-in hash table bucket that points to the set being built, which is not yet in the database. Code that reallocates the set stores the new address here, as it would in a real bucket.
+    // A stand-in hash table bucket that points to the set being built, which is not yet in the database. Code that reallocates the set stores the new address
+    // here, as it would in a real bucket.
     private readonly Bucket* _bucket;
     private readonly byte _bucketClass;
     private bool _isStored;

@@ -10,7 +10,8 @@ namespace AkkaKv.Keyspace.Values.Sets;
 /// </summary>
 public readonly unsafe ref struct SetEditor
 {
-    // The maximum number of members in a set stored as a listpack, regardless of set-max-listpack-entries. It stays below the 65,535 entries that a listpack's header can count.
+    // The maximum number of members in a set stored as a listpack, regardless of set-max-listpack-entries. It stays below the 65,535 entries that a listpack's
+    // header can count.
     private const int PackedCountLimit = ushort.MaxValue - 1;
 
     // The size of the stack buffer for converting an intset to a listpack; enough at the default limits.

@@ -103,7 +103,10 @@ public readonly unsafe ref struct SetView
         }
     }
 
-    /// <summary>Visits a few members of the set and returns the next cursor, like SSCAN: start with cursor 0, and stop when 0 is returned. Every member that is present throughout the scan is visited at least once, even if the set changes between calls. A compact set is visited in a single call.</summary>
+    /// <summary>
+    /// Visits a few members of the set and returns the next cursor, like SSCAN: start with cursor 0, and stop when 0 is returned. Every member that is present
+    /// throughout the scan is visited at least once, even if the set changes between calls. A compact set is visited in a single call.
+    /// </summary>
     public ulong Scan<TState>(ulong cursor, ref TState state, SetMemberVisitor<TState> visit)
     {
         if (!IsCompact)

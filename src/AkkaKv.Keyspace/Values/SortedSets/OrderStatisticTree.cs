@@ -4,8 +4,14 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>Keeps the elements of a large sorted set in order. It is a B+ tree whose inner nodes count the elements in each subtree, so finding an element by rank and finding an element's rank both take O(log n). The tree stores pointers to the elements and does not own them.</summary>
-/// <remarks>An insertion or removal splits or refills each tree node before descending into it, so it never has to go back up, and the nodes need no parent pointers. Nodes end up completely full if elements are added in sorted order, and about 80% full if they are added in random order.</remarks>
+/// <summary>
+/// Keeps the elements of a large sorted set in order. It is a B+ tree whose inner nodes count the elements in each subtree, so finding an element by rank and
+/// finding an element's rank both take O(log n). The tree stores pointers to the elements and does not own them.
+/// </summary>
+/// <remarks>
+/// An insertion or removal splits or refills each tree node before descending into it, so it never has to go back up, and the nodes need no parent pointers.
+/// Nodes end up completely full if elements are added in sorted order, and about 80% full if they are added in random order.
+/// </remarks>
 internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap heap)
 {
     // The maximum height of the B+ tree. A tree of this height would hold about 32^12 elements, far more than fit in any memory.
@@ -91,7 +97,10 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
         Insert(newScore, element);
     }
 
-    /// <summary>Frees the B+ tree incrementally, starting with its last element, until the budget is used up. Returns true if nothing is left. Once this has been called, the only valid use of the tree is to continue freeing it.</summary>
+    /// <summary>
+    /// Frees the B+ tree incrementally, starting with its last element, until the budget is used up. Returns true if nothing is left. Once this has been
+    /// called, the only valid use of the tree is to continue freeing it.
+    /// </summary>
     /// <param name="budget">How many elements may be freed; reduced by the work done.</param>
     /// <param name="ownsElements">Whether the elements' blocks are freed along with the tree's nodes.</param>
     public bool FreeSome(ref int budget, bool ownsElements = true)

@@ -2,7 +2,10 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>A small sorted set, stored as in Redis: one listpack of alternating members and scores, in sorted order. An element is identified by its member's offset in the listpack.</summary>
+/// <summary>
+/// A small sorted set, stored as in Redis: one listpack of alternating members and scores, in sorted order. An element is identified by its member's offset in
+/// the listpack.
+/// </summary>
 internal static class PackedSortedSet
 {
     /// <summary>The number of members in a compact sorted set.</summary>

@@ -14,7 +14,10 @@ internal static class ScoreText
 
     private const double WholeLimit = 1L << 62;
 
-    /// <summary>Encodes a sorted set score as a listpack element. If the encoding is text, it is written to <paramref name="scratch"/>, which must have <see cref="MaxLength"/> bytes.</summary>
+    /// <summary>
+    /// Encodes a sorted set score as a listpack element. If the encoding is text, it is written to <paramref name="scratch"/>, which must have
+    /// <see cref="MaxLength"/> bytes.
+    /// </summary>
     public static Element Write(double score, Span<byte> scratch)
     {
         Debug.Assert(!double.IsNaN(score));

@@ -14,7 +14,8 @@ public readonly unsafe ref struct SortedSetBuilder
     private readonly Database _database;
     private readonly DatabaseContents _contents;
 
-    // A stand-in hash bucket for the sorted set being built, which has no key in the database yet. The editor updates the set's address in this bucket when the set moves in memory. The bucket is cleared once the set is stored under a key, which all copies of this struct can see.
+    // A stand-in hash bucket for the sorted set being built, which has no key in the database yet. The editor updates the set's address in this bucket when the
+    // set moves in memory. The bucket is cleared once the set is stored under a key, which all copies of this struct can see.
     private readonly Bucket* _bucket;
     private readonly byte _bucketClass;
 

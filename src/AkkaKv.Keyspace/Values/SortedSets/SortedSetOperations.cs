@@ -85,7 +85,9 @@ internal sealed unsafe class SortedSetOperations : HashTableValueOperations, ICo
 
     internal override void Digest(Entry entry, ref ValueDigest digest) => Digest(entry, ref digest, WriteForDigest);
 
-    /// <summary>Adds a sorted set's members and scores to the digest. <paramref name="writeScore"/> formats the scores, because Redis versions format them differently.</summary>
+    /// <summary>
+    /// Adds a sorted set's members and scores to the digest. <paramref name="writeScore"/> formats the scores, because Redis versions format them differently.
+    /// </summary>
     internal static void Digest(Entry entry, ref ValueDigest digest, Func<double, Span<byte>, int> writeScore)
     {
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];

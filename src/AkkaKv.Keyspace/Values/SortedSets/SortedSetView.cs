@@ -110,7 +110,11 @@ public readonly unsafe ref struct SortedSetView
         return new RankRange(first, behind - first);
     }
 
-    /// <summary>The ranks of the sorted set's members in a lexicographic range. The result is well defined only if all scores are equal. If they differ, a listpack-encoded set behaves as in Redis: the result starts at the first match from the low end (the high end if <paramref name="downwards"/>) and stops at the first member outside the range.</summary>
+    /// <summary>
+    /// The ranks of the sorted set's members in a lexicographic range. The result is well defined only if all scores are equal. If they differ, a
+    /// listpack-encoded set behaves as in Redis: the result starts at the first match from the low end (the high end if <paramref name="downwards"/>) and stops
+    /// at the first member outside the range.
+    /// </summary>
     public RankRange InRange(LexMemberRange range, bool downwards = false)
     {
         if (range.IsEmpty)

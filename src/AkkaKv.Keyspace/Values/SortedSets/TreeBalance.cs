@@ -6,7 +6,10 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// <summary>Keeps the nodes of a <see cref="OrderStatisticTree"/> neither full nor nearly empty by splitting, merging and rebalancing siblings.</summary>
 internal static unsafe class TreeBalance
 {
-    /// <summary>Makes room in a full B+ tree node for an insertion at <paramref name="bound"/>, by splitting the node or moving entries to a sibling. The node's parent must not be full.</summary>
+    /// <summary>
+    /// Makes room in a full B+ tree node for an insertion at <paramref name="bound"/>, by splitting the node or moving entries to a sibling. The node's parent
+    /// must not be full.
+    /// </summary>
     public static void MakeRoom<TBound>(TreeNode* parent, int index, TBound bound, NativeHeap heap)
         where TBound : struct, ITreeBound, allows ref struct
     {

@@ -3,7 +3,10 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// <summary>A position between two elements of a sorted set's tree, which splits the sorted elements into those before it and those after it.</summary>
 internal unsafe interface ITreeBound
 {
-    /// <summary>Gets the score at which this boundary in a sorted set lies, if it has one. Elements with lower scores are before the boundary and those with higher scores after it, so <see cref="Follows"/> is needed only for elements with exactly that score.</summary>
+    /// <summary>
+    /// Gets the score at which this boundary in a sorted set lies, if it has one. Elements with lower scores are before the boundary and those with higher
+    /// scores after it, so <see cref="Follows"/> is needed only for elements with exactly that score.
+    /// </summary>
     bool TryGetScore(out double boundScore);
 
     /// <summary>Whether an element of the sorted set's tree sorts before this boundary.</summary>

@@ -2,7 +2,9 @@ using System.Diagnostics;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>A bidirectional cursor over the elements of a sorted set's tree; valid until the tree changes. The <c>default</c> value points to no element.</summary>
+/// <summary>
+/// A bidirectional cursor over the elements of a sorted set's tree; valid until the tree changes. The <c>default</c> value points to no element.
+/// </summary>
 internal unsafe struct TreeCursor
 {
     private TreeNode* _leaf;

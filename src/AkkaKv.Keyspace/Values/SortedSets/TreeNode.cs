@@ -6,7 +6,10 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>A node of a sorted set's B+ tree: a header and a sorted array of entries, <see cref="TreeSlot"/> in a leaf and <see cref="BranchSlot"/> in an inner node. The leaves form an ordered linked list.</summary>
+/// <summary>
+/// A node of a sorted set's B+ tree: a header and a sorted array of entries, <see cref="TreeSlot"/> in a leaf and <see cref="BranchSlot"/> in an inner node.
+/// The leaves form an ordered linked list.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct TreeNode
 {
@@ -108,7 +111,9 @@ internal unsafe struct TreeNode
         return low;
     }
 
-    /// <summary>The index of the child of this B+ tree node whose subtree holds the last element before the given bound; 0 if there is no such element.</summary>
+    /// <summary>
+    /// The index of the child of this B+ tree node whose subtree holds the last element before the given bound; 0 if there is no such element.
+    /// </summary>
     public int ChildFor<TBound>(TBound bound)
         where TBound : struct, ITreeBound, allows ref struct
     {
@@ -152,7 +157,10 @@ internal unsafe struct TreeNode
         return sum;
     }
 
-    /// <summary>Moves a range of entries to another B+ tree node of the same kind (leaf or inner node). Returns the number of sorted set elements in or below the moved entries.</summary>
+    /// <summary>
+    /// Moves a range of entries to another B+ tree node of the same kind (leaf or inner node). Returns the number of sorted set elements in or below the moved
+    /// entries.
+    /// </summary>
     public long MoveTo(TreeNode* target, int index, int count, int targetIndex)
     {
         Debug.Assert(target->_slotSize == _slotSize);

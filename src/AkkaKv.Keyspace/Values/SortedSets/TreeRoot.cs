@@ -2,7 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>The header of an <see cref="OrderStatisticTree"/>: its root pointer and element count. Nothing points to the header, so it may be moved in memory. An all-zero header is an empty tree.</summary>
+/// <summary>
+/// The header of an <see cref="OrderStatisticTree"/>: its root pointer and element count. Nothing points to the header, so it may be moved in memory. An
+/// all-zero header is an empty tree.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct TreeRoot
 {

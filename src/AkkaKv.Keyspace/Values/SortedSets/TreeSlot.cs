@@ -3,7 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>An entry in a leaf of a sorted set's B+ tree: the score, and the address of the memory block that holds the member. The score is stored inline so that most comparisons need not read that block.</summary>
+/// <summary>
+/// An entry in a leaf of a sorted set's B+ tree: the score, and the address of the memory block that holds the member. The score is stored inline so that most
+/// comparisons need not read that block.
+/// </summary>
 [StructLayout(LayoutKind.Sequential, Pack = 2)]
 internal unsafe struct TreeSlot
 {
@@ -29,7 +32,10 @@ internal unsafe struct TreeSlot
     public readonly ReadOnlySpan<byte> Member => Element.Key;
 }
 
-/// <summary>An entry of a B+ tree branch node: a copy of the smallest leaf entry in a child's subtree, the child's address, and the subtree's element count. Its layout begins like a <see cref="TreeSlot"/>, so that the same code searches branches and leaves.</summary>
+/// <summary>
+/// An entry of a B+ tree branch node: a copy of the smallest leaf entry in a child's subtree, the child's address, and the subtree's element count. Its layout
+/// begins like a <see cref="TreeSlot"/>, so that the same code searches branches and leaves.
+/// </summary>
 [StructLayout(LayoutKind.Sequential, Pack = 2)]
 internal unsafe struct BranchSlot
 {

@@ -16,10 +16,15 @@ internal unsafe struct ConsumerGroupState
     /// <summary>How many entries the group has read, or <see cref="StreamGroup.UnknownRead"/>.</summary>
     public long EntriesRead;
 
-    /// <summary>The consumer group's pending entries (delivered but not yet acknowledged), as a tree from entry id to <see cref="PendingEntryState"/>.</summary>
+    /// <summary>
+    /// The consumer group's pending entries (delivered but not yet acknowledged), as a tree from entry id to <see cref="PendingEntryState"/>.
+    /// </summary>
     public IdTreeRoot Pending;
 
-    /// <summary>The pending entries that XNACK has released and that therefore have no consumer. They are keyed by <see cref="PendingEntryState.TimeKey"/>, which sorts them in the order of their release.</summary>
+    /// <summary>
+    /// The pending entries that XNACK has released and that therefore have no consumer. They are keyed by <see cref="PendingEntryState.TimeKey"/>, which sorts
+    /// them in the order of their release.
+    /// </summary>
     public IdTreeRoot Nacked;
 
     /// <summary>
@@ -36,7 +41,10 @@ internal unsafe struct ConsumerGroupState
     /// <summary>Bytes of heap memory that the consumer group takes, excluding its own hash table entry.</summary>
     public long Bytes;
 
-    /// <summary>Whether the consumer group maintains the <see cref="ByTime"/> index. It does so from its first XREADGROUP with CLAIM onwards, so that groups that never use CLAIM avoid the cost.</summary>
+    /// <summary>
+    /// Whether the consumer group maintains the <see cref="ByTime"/> index. It does so from its first XREADGROUP with CLAIM onwards, so that groups that never
+    /// use CLAIM avoid the cost.
+    /// </summary>
     public bool IsOrderedByTime;
 
     public static ConsumerGroupState* Of(EntryBlock element) => (ConsumerGroupState*)element.ValueAddress;
@@ -167,7 +175,10 @@ internal unsafe struct ConsumerState
     }
 }
 
-/// <summary>A pending entry of a consumer group: a stream entry that was delivered but not acknowledged. It is allocated separately, and both the group and the consumer point to it.</summary>
+/// <summary>
+/// A pending entry of a consumer group: a stream entry that was delivered but not acknowledged. It is allocated separately, and both the group and the consumer
+/// point to it.
+/// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct PendingEntryState
 {

@@ -12,12 +12,17 @@ internal unsafe struct IdTreeRoot
     public long Count;
 }
 
-/// <summary>A B+ tree in native memory that maps stream ids to pointers. It indexes the nodes that store a stream's entries, and the pending entries of groups and consumers. Inserting ids in ascending order fills the tree's nodes completely; an underfull one is merged with a sibling. The tree does not own the memory pointed to.</summary>
+/// <summary>
+/// A B+ tree in native memory that maps stream ids to pointers. It indexes the nodes that store a stream's entries, and the pending entries of groups and
+/// consumers. Inserting ids in ascending order fills the tree's nodes completely; an underfull one is merged with a sibling. The tree does not own the memory
+/// pointed to.
+/// </summary>
 /// <param name="root">The root of the stream id tree.</param>
 /// <param name="heap">The heap that holds the tree's nodes; may be null if the tree is only read.</param>
 internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
 {
-    // The maximum height of the stream id tree. Every tree node except the rightmost ones has at least 8 ids, so a tree of this height would not fit into any memory.
+    // The maximum height of the stream id tree. Every tree node except the rightmost ones has at least 8 ids, so a tree of this height would not fit into any
+    // memory.
     private const int MaxHeight = 24;
     private const int ScarceCount = IdTreeNode.MaxCapacity / 4;
     private const int JoinedCount = IdTreeNode.MaxCapacity * 3 / 4;
@@ -87,7 +92,8 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
         var leaf = Descend(id, branches, indexes, out var height);
         for (var level = 0; level < height; level++)
         {
-            // If the new id is smaller than the first id of an inner B+ tree node, lower that first id: it must stay a lower bound of all ids in the node's subtree.
+            // If the new id is smaller than the first id of an inner B+ tree node, lower that first id: it must stay a lower bound of all ids in the node's
+            // subtree.
             if (indexes[level] == 0 && id < IdTreeNode.Ids(branches[level])[0])
             {
                 IdTreeNode.Ids(branches[level])[0] = id;

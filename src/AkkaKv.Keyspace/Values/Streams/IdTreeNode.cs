@@ -11,7 +11,9 @@ namespace AkkaKv.Keyspace.Values.Streams;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct IdTreeNode
 {
-    /// <summary>The maximum number of stream ids in a node of the id tree. Every node has this capacity, except in a small tree that consists of a single leaf.</summary>
+    /// <summary>
+    /// The maximum number of stream ids in a node of the id tree. Every node has this capacity, except in a small tree that consists of a single leaf.
+    /// </summary>
     public const int MaxCapacity = 32;
 
     private const int FirstCapacity = 4;

@@ -8,10 +8,13 @@ namespace AkkaKv.Keyspace.Values.Streams;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct IdempotentProducersRoot
 {
-    // The cap on the timestamps from which the expiry of XADD deduplication ids is computed. It is later than any real time, and exactly representable as a double.
+    // The cap on the timestamps from which the expiry of XADD deduplication ids is computed. It is later than any real time, and exactly representable as a
+    // double.
     private const ulong LatestMs = 1UL << 52;
 
-    /// <summary>The stream's producers of idempotent XADD: a table from producer name to <see cref="ProducerState"/>. Every producer has at least one deduplication id.</summary>
+    /// <summary>
+    /// The stream's producers of idempotent XADD: a table from producer name to <see cref="ProducerState"/>. Every producer has at least one deduplication id.
+    /// </summary>
     public TableRoot Producers;
 
     /// <summary>The stream's producers of idempotent XADD, ordered by when their deduplication ids expire (<see cref="ProducerState.ExpiryKey"/>).</summary>
@@ -38,7 +41,9 @@ internal unsafe struct IdempotentProducersRoot
     /// <summary>Whether a key holds a stream that remembers at least one producer of idempotent XADD.</summary>
     public static bool HasProducers(EntryBlock entry) => entry.Type == DataType.Stream && Of(entry) != null && Of(entry)->Producers.Count > 0;
 
-    /// <summary>The Unix time in milliseconds at which a stream must next be checked for expired deduplication ids of idempotent XADD. The stream must have a producer.</summary>
+    /// <summary>
+    /// The Unix time in milliseconds at which a stream must next be checked for expired deduplication ids of idempotent XADD. The stream must have a producer.
+    /// </summary>
     public static long NextExpiryMs(EntryBlock stream) =>
         (long)Math.Min(new IdTree(&Of(stream)->ByExpiry, null).First.Id.Ms, LatestMs) + (Of(stream)->DurationSeconds * 1000L);
 
@@ -66,7 +71,10 @@ internal unsafe struct IdempotentProducersRoot
         new IdTree(&root->ByExpiry, heap).Insert(ProducerState.Of(producer)->ExpiryKey, producer.Address);
     }
 
-    /// <summary>Frees a stream's producers of idempotent XADD until <paramref name="budget"/> is used up, and returns true when none is left. The structure that lists them is not freed.</summary>
+    /// <summary>
+    /// Frees a stream's producers of idempotent XADD until <paramref name="budget"/> is used up, and returns true when none is left. The structure that lists
+    /// them is not freed.
+    /// </summary>
     public static bool FreeProducers(IdempotentProducersRoot* root, NativeHeap heap, ref int budget)
     {
         var byExpiry = new IdTree(&root->ByExpiry, heap);

@@ -1,6 +1,9 @@
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>Enumerates a consumer group's pending entries in the order in which XREADGROUP CLAIM takes them: first the nacked entries, in the order of their release, then the others, longest idle first. An entry that is claimed during the enumeration is not returned again.</summary>
+/// <summary>
+/// Enumerates a consumer group's pending entries in the order in which XREADGROUP CLAIM takes them: first the nacked entries, in the order of their release,
+/// then the others, longest idle first. An entry that is claimed during the enumeration is not returned again.
+/// </summary>
 public unsafe struct IdlePendingEntries
 {
     private readonly ConsumerGroupState* _group;

@@ -20,7 +20,10 @@ internal unsafe struct ProducerState
     /// <summary>Points to the hash table entry of this stream producer's newest XADD deduplication id.</summary>
     public byte* Newest;
 
-    /// <summary>The sort key that orders stream producers by expiry: the time of this producer's oldest deduplication id at the last expiry check, plus a serial number. Evicting an id leaves the key unchanged, so that XADD need not reorder producers.</summary>
+    /// <summary>
+    /// The sort key that orders stream producers by expiry: the time of this producer's oldest deduplication id at the last expiry check, plus a serial number.
+    /// Evicting an id leaves the key unchanged, so that XADD need not reorder producers.
+    /// </summary>
     public StreamId ExpiryKey;
 
     public static ProducerState* Of(EntryBlock element) => (ProducerState*)element.ValueAddress;

@@ -9,7 +9,8 @@ internal static unsafe class StreamAppender
     /// <summary>The maximum total size in bytes of a stream entry's fields and values, as in Redis.</summary>
     public const long MaxEntrySize = 1 << 30;
 
-    // The maximum bytes that appending a stream entry needs for integers in the listpack: the entry's flags, id, field count and element count, plus the entry count in the listpack's header entry, whose encoding may grow.
+    // The maximum bytes that appending a stream entry needs for integers in the listpack: the entry's flags, id, field count and element count, plus the entry
+    // count in the listpack's header entry, whose encoding may grow.
     private const int IntegersSize = 6 * ListpackEntry.MaxIntegerSize;
 
     public static void Append<TFields>(IdTree nodes, NativeHeap heap, EncodingLimits limits, StreamId id, in TFields fields)

@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>The native memory of one node of a stream. It holds the allocation's size class, one "visited" bit per running snapshot, the node's listpack (see <see cref="StreamNode"/>) and then unused space.</summary>
+/// <summary>
+/// The native memory of one node of a stream. It holds the allocation's size class, one "visited" bit per running snapshot, the node's listpack (see
+/// <see cref="StreamNode"/>) and then unused space.
+/// </summary>
 internal readonly unsafe struct StreamBlock(byte* block)
 {
     private const int HeadSize = 8;
@@ -14,7 +17,10 @@ internal readonly unsafe struct StreamBlock(byte* block)
 
     public byte* Address => block;
 
-    /// <summary>One bit per running snapshot, which records whether that snapshot has already visited this listpack of the stream; see <see cref="Snapshots.DatabaseSnapshot"/>.</summary>
+    /// <summary>
+    /// One bit per running snapshot, which records whether that snapshot has already visited this listpack of the stream; see
+    /// <see cref="Snapshots.DatabaseSnapshot"/>.
+    /// </summary>
     public byte SnapshotMarks
     {
         get => block[1];
@@ -50,7 +56,10 @@ internal readonly unsafe struct StreamBlock(byte* block)
         return created;
     }
 
-    /// <summary>Ensures that this stream node has room for <paramref name="added"/> more bytes. Returns the node itself if it does, and otherwise a larger copy that replaces it.</summary>
+    /// <summary>
+    /// Ensures that this stream node has room for <paramref name="added"/> more bytes. Returns the node itself if it does, and otherwise a larger copy that
+    /// replaces it.
+    /// </summary>
     public StreamBlock WithRoom(NativeHeap heap, int added)
     {
         var pack = Pack;
@@ -65,7 +74,9 @@ internal readonly unsafe struct StreamBlock(byte* block)
         return larger;
     }
 
-    /// <summary>Shrinks a stream node's allocation to fit its listpack. Returns the new allocation, or the existing one if it has little unused space.</summary>
+    /// <summary>
+    /// Shrinks a stream node's allocation to fit its listpack. Returns the new allocation, or the existing one if it has little unused space.
+    /// </summary>
     public StreamBlock Fitted(NativeHeap heap)
     {
         var pack = Pack;

@@ -135,7 +135,8 @@ public readonly unsafe ref struct StreamEditor
         }
         finally
         {
-            // Update the stream's first id even if copying a listpack node for a snapshot ran out of memory, because the nodes before it have already been removed.
+            // Update the stream's first id even if copying a listpack node for a snapshot ran out of memory, because the nodes before it have already been
+            // removed.
             FindFirst();
             Root->Bytes += Heap.UsedBytes - before;
         }
@@ -143,7 +144,10 @@ public readonly unsafe ref struct StreamEditor
         return deleted;
     }
 
-    /// <summary>Trims the stream, removing only those old entries that the filter allows, and returns how many were removed. As in Redis, such a trim is never approximate, but it still obeys LIMIT.</summary>
+    /// <summary>
+    /// Trims the stream, removing only those old entries that the filter allows, and returns how many were removed. As in Redis, such a trim is never
+    /// approximate, but it still obeys LIMIT.
+    /// </summary>
     public long Trim<TFilter>(in StreamTrim trim, ref TFilter filter)
         where TFilter : ITrimFilter, allows ref struct
     {
@@ -194,7 +198,10 @@ public readonly unsafe ref struct StreamEditor
         Root->MaxDeletedId = maxDeletedId ?? Root->MaxDeletedId;
     }
 
-    /// <summary>Appends a listpack of entries from an RDB file to the stream as one node. The listpack must be validated, and its undeleted entries must have higher ids than all existing ones. Afterwards, call <see cref="SetState"/> with the stream's metadata from the file.</summary>
+    /// <summary>
+    /// Appends a listpack of entries from an RDB file to the stream as one node. The listpack must be validated, and its undeleted entries must have higher ids
+    /// than all existing ones. Afterwards, call <see cref="SetState"/> with the stream's metadata from the file.
+    /// </summary>
     /// <param name="masterId">The listpack's base id. Its stream entries store their ids as differences from this id.</param>
     /// <param name="pack">The stream node's validated listpack.</param>
     /// <param name="count">The number of stream entries in the listpack, not counting deleted ones.</param>
@@ -260,7 +267,8 @@ public readonly unsafe ref struct StreamEditor
                 continue;
             }
 
-            // Marking the stream entry as deleted changed the listpack's length, because its flags were stored in a longer encoding than necessary. Adjust the offsets.
+            // Marking the stream entry as deleted changed the listpack's length, because its flags were stored in a longer encoding than necessary. Adjust the
+            // offsets.
             node = StreamNode.Of(position);
             at = at < 0 ? at : at + moved;
         }
@@ -297,7 +305,8 @@ public readonly unsafe ref struct StreamEditor
             Root->Length--;
             deleted++;
 
-            // Marking the stream entry as deleted may have reallocated the listpack and resized the flags and counters in it, so reload the listpack and adjust the offset.
+            // Marking the stream entry as deleted may have reallocated the listpack and resized the flags and counters in it, so reload the listpack and adjust
+            // the offset.
             node = StreamNode.Of(position);
             at = at < 0 ? at : at + node.Pack.Length - length;
         }
@@ -316,7 +325,10 @@ public readonly unsafe ref struct StreamEditor
         SetCounts(block.Buffer, count - 1, deleted + 1);
     }
 
-    /// <summary>Call before changing a listpack node of the stream, so that running snapshots that have not saved it yet can copy it. Does nothing if the cursor points to no node.</summary>
+    /// <summary>
+    /// Call before changing a listpack node of the stream, so that running snapshots that have not saved it yet can copy it. Does nothing if the cursor points
+    /// to no node.
+    /// </summary>
     private void BeforeChange(IdTreeCursor position)
     {
         if (Root->SnapshotLink != 0 && position.Exists)
@@ -325,7 +337,11 @@ public readonly unsafe ref struct StreamEditor
         }
     }
 
-    /// <summary>Before a stream entry is added, removes the listpack nodes whose base id is at or above the new id, so that the nodes stay in id order. Such nodes exist if a trim left only deleted entries in them and XSETID then lowered the last id. They hold no live entries, because the new id is above all live entries and no live entry is below its node's base id.</summary>
+    /// <summary>
+    /// Before a stream entry is added, removes the listpack nodes whose base id is at or above the new id, so that the nodes stay in id order. Such nodes exist
+    /// if a trim left only deleted entries in them and XSETID then lowered the last id. They hold no live entries, because the new id is above all live entries
+    /// and no live entry is below its node's base id.
+    /// </summary>
     private void RemoveEmptyNodesFrom(StreamId id)
     {
         while (Nodes.Last is { Exists: true } last && last.Id >= id)

@@ -111,7 +111,10 @@ public readonly unsafe struct StreamConsumer
     public bool Is(StreamConsumer other) => Element.Address == other.Element.Address;
 }
 
-/// <summary>A view, without copying, of a consumer group's pending entry: a stream entry that was delivered but not acknowledged. It is valid until a pending entry is added or removed. <c>default</c> means no entry.</summary>
+/// <summary>
+/// A view, without copying, of a consumer group's pending entry: a stream entry that was delivered but not acknowledged. It is valid until a pending entry is
+/// added or removed. <c>default</c> means no entry.
+/// </summary>
 public readonly unsafe struct PendingEntry
 {
     private readonly IdTreeCursor _position;
@@ -139,7 +142,10 @@ public readonly unsafe struct PendingEntry
     /// <summary>The consumer that last received the pending entry, unless XNACK has released the entry.</summary>
     public StreamConsumer Consumer => new(new EntryBlock(State->Consumer));
 
-    /// <summary>The next pending entry in the list that this entry was read from: the group's pending list, a consumer's pending list, or the list of entries released by XNACK.</summary>
+    /// <summary>
+    /// The next pending entry in the list that this entry was read from: the group's pending list, a consumer's pending list, or the list of entries released
+    /// by XNACK.
+    /// </summary>
     public PendingEntry Next => new(_position.Next);
 
     internal PendingEntryState* State => (PendingEntryState*)_position.Value;

@@ -164,7 +164,9 @@ public readonly unsafe ref struct StreamGroupEditor
         EndChange(group, before);
     }
 
-    /// <summary>Marks a stream entry as nacked: pending in the group but owned by no consumer. It is queued behind the entries that were nacked earlier.</summary>
+    /// <summary>
+    /// Marks a stream entry as nacked: pending in the group but owned by no consumer. It is queued behind the entries that were nacked earlier.
+    /// </summary>
     public void Nack(StreamGroup group, StreamId id, long deliveries) => SetPending(group, default, id, deliveredAtMs: 0, deliveries);
 
     /// <summary>Removes a pending entry. False if it was not pending.</summary>
@@ -187,12 +189,16 @@ public readonly unsafe ref struct StreamGroupEditor
         return true;
     }
 
-    /// <summary>Returns a consumer group's pending entries whose last delivery was at or before the given time. The first call for a group builds an index of all its pending entries by delivery time.</summary>
+    /// <summary>
+    /// Returns a consumer group's pending entries whose last delivery was at or before the given time. The first call for a group builds an index of all its
+    /// pending entries by delivery time.
+    /// </summary>
     public IdlePendingEntries DeliveredBy(StreamGroup group, long timeMs)
     {
         if (!group.State->IsOrderedByTime)
         {
-            // Build the tree that orders pending entries by delivery time. Running snapshots never read this tree, so no old state has to be preserved for them.
+            // Build the tree that orders pending entries by delivery time. Running snapshots never read this tree, so no old state has to be preserved for
+            // them.
             var before = Heap.UsedBytes;
             var byTime = new IdTree(&group.State->ByTime, Heap);
             group.State->IsOrderedByTime = true;
@@ -231,7 +237,10 @@ public readonly unsafe ref struct StreamGroupEditor
         }
     }
 
-    /// <summary>Called before a consumer group changes. Preserves the old state of the group's position, a consumer or one pending entry for running snapshots that have not written it yet.</summary>
+    /// <summary>
+    /// Called before a consumer group changes. Preserves the old state of the group's position, a consumer or one pending entry for running snapshots that have
+    /// not written it yet.
+    /// </summary>
     private void BeginChange(StreamGroup group, StreamConsumer consumer = default, StreamId? delivery = null)
     {
         _location.BeginChange();

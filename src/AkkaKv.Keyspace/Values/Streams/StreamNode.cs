@@ -74,7 +74,10 @@ internal readonly ref struct StreamNode
         return Listpack.Next(Pack, Skip(Pack, entry.BodyAt, elements));
     }
 
-    /// <summary>Returns the listpack offset of the previous stream entry, or -1 if there is none. The given offset must be the start of a stream entry or the end of the listpack.</summary>
+    /// <summary>
+    /// Returns the listpack offset of the previous stream entry, or -1 if there is none. The given offset must be the start of a stream entry or the end of the
+    /// listpack.
+    /// </summary>
     public int Before(int at)
     {
         var countAt = Listpack.Previous(Pack, at);

@@ -10,10 +10,12 @@ internal sealed unsafe class StreamOperations : TypeOperations, IIncrementalSave
 {
     private const long WalkedFromNodes = 16;
 
-    // A snapshot saves a stream of at least this many bytes incrementally. The limit is in bytes because a stream with few entries can still be large, if its consumer groups have many pending entries.
+    // A snapshot saves a stream of at least this many bytes incrementally. The limit is in bytes because a stream with few entries can still be large, if its
+    // consumer groups have many pending entries.
     private const long WalkedFromBytes = 64 * 1024;
 
-    // When keys are written as commands, as in a slot move, a stream of up to this many bytes is written as one serialised payload. That is quicker, and at this size does not block for long.
+    // When keys are written as commands, as in a slot move, a stream of up to this many bytes is written as one serialised payload. That is quicker, and at
+    // this size does not block for long.
     private const long PayloadBytesMax = 8 * 1024 * 1024;
 
     public override DataType Type => DataType.Stream;

@@ -20,7 +20,10 @@ public readonly unsafe struct StreamProducer
     public IdempotentId Oldest => new(new EntryBlock(ProducerState.Of(_element)->Oldest));
 }
 
-/// <summary>A deduplication id that a producer sent with an idempotent XADD. It points into the stream's memory, so it is valid only until the stream changes. <c>default</c> means no id.</summary>
+/// <summary>
+/// A deduplication id that a producer sent with an idempotent XADD. It points into the stream's memory, so it is valid only until the stream changes.
+/// <c>default</c> means no id.
+/// </summary>
 public readonly unsafe struct IdempotentId
 {
     private readonly EntryBlock _element;

@@ -24,7 +24,10 @@ public readonly unsafe ref struct StreamProducerEditor
 
     private IdTree ByExpiry => new(&Root->ByExpiry, Heap);
 
-    /// <summary>Sets how long and how many XADD deduplication ids the stream keeps; pass 0 for both to use the server's settings. A change drops all stored ids, as in Redis. Returns false if the stream already had these limits.</summary>
+    /// <summary>
+    /// Sets how long and how many XADD deduplication ids the stream keeps; pass 0 for both to use the server's settings. A change drops all stored ids, as in
+    /// Redis. Returns false if the stream already had these limits.
+    /// </summary>
     public bool SetLimits(int durationSeconds, int maxSize)
     {
         if (Root != null && Root->DurationSeconds == durationSeconds && Root->MaxSize == maxSize)
@@ -57,7 +60,10 @@ public readonly unsafe ref struct StreamProducerEditor
         return true;
     }
 
-    /// <summary>Sets the stream's statistics for idempotent XADD: how many deduplication ids were added, and how many duplicates were detected. Call after <see cref="SetLimits"/>.</summary>
+    /// <summary>
+    /// Sets the stream's statistics for idempotent XADD: how many deduplication ids were added, and how many duplicates were detected. Call after
+    /// <see cref="SetLimits"/>.
+    /// </summary>
     public void SetCounters(long added, long duplicates)
     {
         _location.BeginChange();
@@ -65,7 +71,10 @@ public readonly unsafe ref struct StreamProducerEditor
         Root->Duplicates = duplicates;
     }
 
-    /// <summary>Stores an XADD deduplication id as its stream producer's newest, replacing any earlier occurrence of that id, and evicts the oldest id if there are too many. The stream's limits for these ids must already be set.</summary>
+    /// <summary>
+    /// Stores an XADD deduplication id as its stream producer's newest, replacing any earlier occurrence of that id, and evicts the oldest id if there are too
+    /// many. The stream's limits for these ids must already be set.
+    /// </summary>
     public void Record(ReadOnlySpan<byte> producerName, ReadOnlySpan<byte> name, StreamId entryId)
     {
         Debug.Assert(Root != null && Root->MaxSize > 0);
@@ -110,7 +119,10 @@ public readonly unsafe ref struct StreamProducerEditor
         }
     }
 
-    /// <summary>Removes some expired XADD deduplication ids from the stream producer whose ids expire first. Call it only after the stream's next id expiry time has been reached.</summary>
+    /// <summary>
+    /// Removes some expired XADD deduplication ids from the stream producer whose ids expire first. Call it only after the stream's next id expiry time has
+    /// been reached.
+    /// </summary>
     internal void ExpireSome(long nowMs, int budget)
     {
         var element = new EntryBlock(ByExpiry.First.Value);

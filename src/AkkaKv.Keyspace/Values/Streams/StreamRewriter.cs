@@ -82,7 +82,8 @@ internal sealed class StreamRewriter(ICommandWriter commands) : IIncrementalComm
         commands.Argument(stream.EntriesAdded);
         commands.Argument("MAXDELETEDID"u8);
 
-        // Cap MAXDELETEDID at the stream's last id. An earlier XSETID can have left the last id below a deleted id, but every server rejects an XSETID whose MAXDELETEDID exceeds its last id.
+        // Cap MAXDELETEDID at the stream's last id. An earlier XSETID can have left the last id below a deleted id, but every server rejects an XSETID whose
+        // MAXDELETEDID exceeds its last id.
         WriteId(stream.MaxDeletedId > stream.LastId ? stream.LastId : stream.MaxDeletedId);
     }
 

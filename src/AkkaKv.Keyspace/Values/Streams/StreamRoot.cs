@@ -38,7 +38,10 @@ internal unsafe struct StreamRoot
     /// <summary>Bytes of the heap that the stream takes.</summary>
     public long Bytes;
 
-    /// <summary>The id under which <see cref="Snapshots.LargeValueSnapshotRegistry"/> tracks the snapshots that are currently iterating over this stream; 0 if there are none.</summary>
+    /// <summary>
+    /// The id under which <see cref="Snapshots.LargeValueSnapshotRegistry"/> tracks the snapshots that are currently iterating over this stream; 0 if there are
+    /// none.
+    /// </summary>
     public uint SnapshotLink;
 
     /// <summary>Frees part of a stream; see <see cref="Types.IMultiBlockValueOperations.FreeSome"/>.</summary>
@@ -108,7 +111,9 @@ internal unsafe struct StreamRoot
         target->Bytes = heap.UsedBytes - before;
     }
 
-    /// <summary>Moves a consumer group out of its stream into a new stream that has no key, so that the group can be freed in the same way as a deleted stream.</summary>
+    /// <summary>
+    /// Moves a consumer group out of its stream into a new stream that has no key, so that the group can be freed in the same way as a deleted stream.
+    /// </summary>
     public static EntryBlock Detach(StreamRoot* stream, EntryBlock group, NativeHeap heap, KeyHasher hasher)
     {
         var entry = EntryBlock.Create(heap, default, sizeof(StreamRoot), sizeof(StreamRoot), expirySpace: false);

@@ -4,7 +4,10 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>Writes streams in Redis's RDB format: the listpacks unchanged, the metadata, and then each consumer group with its pending entries and consumers. RDB type 26 adds the consumers' active times and, at the end, the idempotent producers; type 27 also adds each group's entries released by XNACK.</summary>
+/// <summary>
+/// Writes streams in Redis's RDB format: the listpacks unchanged, the metadata, and then each consumer group with its pending entries and consumers. RDB type
+/// 26 adds the consumers' active times and, at the end, the idempotent producers; type 27 also adds each group's entries released by XNACK.
+/// </summary>
 internal static class StreamSaver
 {
     private const int IdSize = 2 * sizeof(ulong);

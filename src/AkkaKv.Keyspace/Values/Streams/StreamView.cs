@@ -71,7 +71,9 @@ public readonly unsafe ref struct StreamView
         }
     }
 
-    /// <summary>The id of the first entry stored in the stream, even if that entry is marked as deleted; <see cref="StreamId.Max"/> if the stream has no listpack nodes.</summary>
+    /// <summary>
+    /// The id of the first entry stored in the stream, even if that entry is marked as deleted; <see cref="StreamId.Max"/> if the stream has no listpack nodes.
+    /// </summary>
     public StreamId FirstStoredId
     {
         get
@@ -104,7 +106,9 @@ public readonly unsafe ref struct StreamView
         return [.. groups];
     }
 
-    /// <summary>Looks up an id that a producer has used with idempotent XADD. If it is unknown, the result's <see cref="IdempotentId.Exists"/> is false.</summary>
+    /// <summary>
+    /// Looks up an id that a producer has used with idempotent XADD. If it is unknown, the result's <see cref="IdempotentId.Exists"/> is false.
+    /// </summary>
     public IdempotentId FindIdempotentId(ReadOnlySpan<byte> producerName, ReadOnlySpan<byte> name)
     {
         var producer = Root->Producers == null ? default : new ElementTable(&Root->Producers->Producers, null, _hasher).Find(producerName);
@@ -137,7 +141,10 @@ public readonly unsafe ref struct StreamView
     /// </summary>
     public bool HasDeletedFrom(StreamId id) => Length > 0 && MaxDeletedId != StreamId.Min && FirstId <= MaxDeletedId && id <= MaxDeletedId;
 
-    /// <summary>How many entries were ever added to the stream up to the given id; <see cref="StreamGroup.UnknownRead"/> if that cannot be derived from the stream's metadata.</summary>
+    /// <summary>
+    /// How many entries were ever added to the stream up to the given id; <see cref="StreamGroup.UnknownRead"/> if that cannot be derived from the stream's
+    /// metadata.
+    /// </summary>
     public long AddedUpTo(StreamId id)
     {
         if (EntriesAdded == 0)

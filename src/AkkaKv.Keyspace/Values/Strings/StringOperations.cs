@@ -29,7 +29,8 @@ internal sealed class StringOperations : TypeOperations
 
     internal override void Expand(Database database, Entry entry)
     {
-        // Nothing to do: a string migrated from another server already has the right encoding. The encoding is derived from the string's bytes and from a hint about how it was created, and that hint is migrated with the key's eviction data.
+        // Nothing to do: a string migrated from another server already has the right encoding. The encoding is derived from the string's bytes and from a hint
+        // about how it was created, and that hint is migrated with the key's eviction data.
     }
 
     internal override void Digest(Entry entry, ref ValueDigest digest) => digest.Mix(entry.StringValue);

@@ -23,7 +23,8 @@ internal static class CentroidMerge
         var scale = head.Compression / (2 * Math.PI * total * PortableMath.Log(total));
         var count = Combine(centroids, total, scale);
 
-        // With a tiny t-digest compression parameter and a huge total weight, more centroids can remain than Redis could load. Merge more aggressively until they fit.
+        // With a tiny t-digest compression parameter and a huge total weight, more centroids can remain than Redis could load. Merge more aggressively until
+        // they fit.
         while (count >= head.Capacity - 1)
         {
             count = Combine(centroids[..count], total, scale /= 2);
@@ -65,7 +66,10 @@ internal static class CentroidMerge
         return weight;
     }
 
-    /// <summary>Merges neighbouring t-digest centroids from left to right. Two are merged if their combined weight times <paramref name="scale"/> is at most q(1 - q), for the quantile q at each edge of the merged centroid. This keeps centroids small near the extremes, and the first and last are never merged.</summary>
+    /// <summary>
+    /// Merges neighbouring t-digest centroids from left to right. Two are merged if their combined weight times <paramref name="scale"/> is at most q(1 - q),
+    /// for the quantile q at each edge of the merged centroid. This keeps centroids small near the extremes, and the first and last are never merged.
+    /// </summary>
     private static int Combine(Span<Centroid> centroids, double total, double scale)
     {
         var count = 0;

@@ -58,7 +58,10 @@ public readonly ref struct TDigestEditor
         return true;
     }
 
-    /// <summary>Adds finite values to the t-digest, and reorders <paramref name="values"/> in doing so. The caller must ensure that the total stays within <see cref="TDigestView.ObservationsMax"/> observations.</summary>
+    /// <summary>
+    /// Adds finite values to the t-digest, and reorders <paramref name="values"/> in doing so. The caller must ensure that the total stays within
+    /// <see cref="TDigestView.ObservationsMax"/> observations.
+    /// </summary>
     public void Add(Span<double> values)
     {
         _location.BeginChange();
@@ -112,7 +115,10 @@ public readonly ref struct TDigestEditor
         return (int)Math.Min(count, TDigestHeader.Empty(compression).Capacity);
     }
 
-    /// <summary>Truncates the t-digest to the given number of centroids. That number is derived from the stored value's length, so the length is set first; moving to a smaller allocation afterwards may fail.</summary>
+    /// <summary>
+    /// Truncates the t-digest to the given number of centroids. That number is derived from the stored value's length, so the length is set first; moving to a
+    /// smaller allocation afterwards may fail.
+    /// </summary>
     private void Truncate(int count)
     {
         var length = TDigestView.SizeOf(count);

@@ -129,7 +129,10 @@ public static class TDigestEstimates
         return weight == 0 ? digest.Quantile(lowFraction) : sum / weight;
     }
 
-    /// <summary>How far on either side of a t-digest centroid's middle rank its mean counts as exact and is not interpolated: 0.5 if the centroid has a single observation, otherwise 0.</summary>
+    /// <summary>
+    /// How far on either side of a t-digest centroid's middle rank its mean counts as exact and is not interpolated: 0.5 if the centroid has a single
+    /// observation, otherwise 0.
+    /// </summary>
     private static double ExactHalf(Centroid centroid) => centroid.Weight == 1 ? 0.5 : 0;
 
     /// <summary>

@@ -25,7 +25,10 @@ internal struct TDigestHeader
 
     public int Compression;
 
-    /// <summary>How many centroids and buffered values Redis's t-digest holds before it compresses. Added values are split into batches at this size, so that centroids are merged as in Redis.</summary>
+    /// <summary>
+    /// How many centroids and buffered values Redis's t-digest holds before it compresses. Added values are split into batches at this size, so that centroids
+    /// are merged as in Redis.
+    /// </summary>
     public readonly int Capacity => (6 * Compression) + 10;
 
     public static TDigestHeader Empty(int compression) => new() { Compression = compression, Min = double.MaxValue, Max = double.MinValue };

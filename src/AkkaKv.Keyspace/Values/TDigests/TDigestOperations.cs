@@ -24,7 +24,8 @@ internal sealed class TDigestOperations() : ModuleOperations("TDIS-TYPE", versio
         Require(weight == head.Weight, "a weight that is not that of its centroids");
         if (bufferedCount != 0 || bufferedWeight != 0)
         {
-            // Redis merges a t-digest's buffered values into centroids before it saves, unless the digest has only one observation. No other buffered values are valid.
+            // Redis merges a t-digest's buffered values into centroids before it saves, unless the digest has only one observation. No other buffered values
+            // are valid.
             Require(count == 0 && bufferedCount == 1 && bufferedWeight == 1, "buffered values");
             centroids = new[] { new Centroid(min, Weight: 1) };
             head.Weight = 1;
@@ -47,7 +48,10 @@ internal sealed class TDigestOperations() : ModuleOperations("TDIS-TYPE", versio
         digest.Mix(MemoryMarshal.AsBytes(value.Centroids));
     }
 
-    /// <summary>Hashes only the parts of a t-digest that must match between master and replica. The centroids are left out, because Redis also merges them on reads and saves, and does not replicate that.</summary>
+    /// <summary>
+    /// Hashes only the parts of a t-digest that must match between master and replica. The centroids are left out, because Redis also merges them on reads and
+    /// saves, and does not replicate that.
+    /// </summary>
     internal override void DigestReplicated(Entry entry, ref ValueDigest digest)
     {
         var value = new TDigestView(entry);
@@ -77,7 +81,9 @@ internal sealed class TDigestOperations() : ModuleOperations("TDIS-TYPE", versio
         }
     }
 
-    /// <summary>Reads a t-digest's centroids from an RDB file. Memory is allocated as they are read, so a false count in the file cannot cause a huge allocation.</summary>
+    /// <summary>
+    /// Reads a t-digest's centroids from an RDB file. Memory is allocated as they are read, so a false count in the file cannot cause a huge allocation.
+    /// </summary>
     private static Span<Centroid> TakeCentroids(ModuleFields fields, int count, ref long total)
     {
         var centroids = new List<Centroid>();

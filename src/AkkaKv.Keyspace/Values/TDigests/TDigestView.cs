@@ -19,7 +19,9 @@ public readonly ref struct TDigestView
     /// <summary>The t-digest's compression parameter. A higher value gives smaller centroids.</summary>
     public int Compression => Head.Compression;
 
-    /// <summary>The t-digest's capacity: the number of centroids that Redis would reserve memory for. AkkaKv allocates memory only for the centroids in use.</summary>
+    /// <summary>
+    /// The t-digest's capacity: the number of centroids that Redis would reserve memory for. AkkaKv allocates memory only for the centroids in use.
+    /// </summary>
     public int Capacity => Head.Capacity;
 
     /// <summary>The number of values that were added to the t-digest.</summary>

@@ -53,7 +53,10 @@ internal struct BucketDecay(double decay, uint additions, uint fingerprint)
         return ApplyExpected(ref count, tries);
     }
 
-    /// <summary>Draws from the geometric distribution how many tries it takes to lower a top-k bucket's count by one. Returns infinity if that is clearly more than <paramref name="available"/>.</summary>
+    /// <summary>
+    /// Draws from the geometric distribution how many tries it takes to lower a top-k bucket's count by one. Returns infinity if that is clearly more than
+    /// <paramref name="available"/>.
+    /// </summary>
     private double DrawTries(double probability, uint available)
     {
         var uniform = NextUniform();
@@ -73,7 +76,8 @@ internal struct BucketDecay(double decay, uint additions, uint fingerprint)
 
     private readonly uint ApplyExpected(ref uint count, double tries)
     {
-        // Lowering a top-k bucket's count by n is expected to take (1 + decay + … + decay^(n-1)) / decay^count tries. Precompute the numerator for n = 1, 2, 4, …
+        // Lowering a top-k bucket's count by n is expected to take (1 + decay + … + decay^(n-1)) / decay^count tries. Precompute the numerator for n = 1, 2, 4,
+        // …
         Span<double> sums = stackalloc double[IncrementBits];
         var (sum, power) = (1.0, decay);
         for (var bit = 0; bit < IncrementBits; bit++, sum *= 1 + power, power *= power)

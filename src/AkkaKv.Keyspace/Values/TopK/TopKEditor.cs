@@ -86,7 +86,10 @@ public readonly ref struct TopKEditor
         return highest;
     }
 
-    /// <summary>Sifts an item down the top-k list's min-heap. As in Redis, it swaps with a child of equal count only on its first move. This tie-break decides which of several items with equal counts is expelled next.</summary>
+    /// <summary>
+    /// Sifts an item down the top-k list's min-heap. As in Redis, it swaps with a child of equal count only on its first move. This tie-break decides which of
+    /// several items with equal counts is expelled next.
+    /// </summary>
     private static void SiftDown(Span<TopKHeapItem> heap, int start)
     {
         var moving = heap[start];

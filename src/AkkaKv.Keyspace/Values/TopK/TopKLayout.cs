@@ -15,7 +15,9 @@ internal struct TopKHeader
     public int Width;
     public int Depth;
 
-    /// <summary>The number of additions to the top-k list; wraps around on overflow. It is the random seed for <see cref="BucketDecay"/>, and is saved with the list.</summary>
+    /// <summary>
+    /// The number of additions to the top-k list; wraps around on overflow. It is the random seed for <see cref="BucketDecay"/>, and is saved with the list.
+    /// </summary>
     public uint Additions;
 
     /// <summary>Bytes used in the top-k list's text buffer, including the text of expelled items.</summary>
@@ -36,7 +38,9 @@ internal record struct TopKHeapItem(uint Fingerprint, uint Count, int TextStart,
 {
     public const int Size = 16;
 
-    /// <summary>Whether this position in the top-k heap is empty. An item that is the empty string does not count as empty, because its fingerprint is not zero.</summary>
+    /// <summary>
+    /// Whether this position in the top-k heap is empty. An item that is the empty string does not count as empty, because its fingerprint is not zero.
+    /// </summary>
     public readonly bool IsVacant => Length == 0 && Fingerprint == 0;
 }
 

@@ -93,7 +93,9 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
         }
     }
 
-    /// <summary>Reads the items of a top-k list from RDB fields. Returns their concatenated bytes, and stores each item's length in <paramref name="lengths"/>.</summary>
+    /// <summary>
+    /// Reads the items of a top-k list from RDB fields. Returns their concatenated bytes, and stores each item's length in <paramref name="lengths"/>.
+    /// </summary>
     private static ReadOnlySpan<byte> TakeItems(ModuleFields fields, int[] lengths)
     {
         var text = new List<byte>();

@@ -63,7 +63,9 @@ public readonly ref struct TopKView
     /// <summary>Whether the item is in the top-k list.</summary>
     public bool Contains(ReadOnlySpan<byte> item) => Find(item, FingerprintOf(item)) >= 0;
 
-    /// <summary>The estimated count of an item. As in Redis, for an item in the top-k list, buckets that have decayed below the list's smallest count are ignored.</summary>
+    /// <summary>
+    /// The estimated count of an item. As in Redis, for an item in the top-k list, buckets that have decayed below the list's smallest count are ignored.
+    /// </summary>
     public uint Estimate(ReadOnlySpan<byte> item)
     {
         var fingerprint = FingerprintOf(item);
@@ -86,7 +88,9 @@ public readonly ref struct TopKView
     /// <summary>The count of the top-k item at an index of the min-heap, as of the last time that item was added.</summary>
     public uint CountAt(int position) => Leaders[position].Count;
 
-    /// <summary>Ranks the items of the top-k list: returns the heap indexes of those with a non-zero count, highest count first. Equal counts keep their heap order.</summary>
+    /// <summary>
+    /// Ranks the items of the top-k list: returns the heap indexes of those with a non-zero count, highest count first. Equal counts keep their heap order.
+    /// </summary>
     /// <param name="room">A buffer for the result, with room for <see cref="K"/> indexes into the top-k list's heap.</param>
     public ReadOnlySpan<long> Rank(Span<long> room)
     {

@@ -6,13 +6,18 @@ internal interface ICommandOutput
     /// <summary>The writer for commands that are sent immediately and as written, rather than merged into a batch of collection elements.</summary>
     ICommandWriter Commands { get; }
 
-    /// <summary>The writer for commands that must follow the creation of the next collection element. Elements are sent in batches, so these commands are delayed until that element's batch has been sent.</summary>
+    /// <summary>
+    /// The writer for commands that must follow the creation of the next collection element. Elements are sent in batches, so these commands are delayed until
+    /// that element's batch has been sent.
+    /// </summary>
     ICommandWriter AfterBatch { get; }
 
     /// <summary>Writes a whole key as one RESTORE of what <see cref="TypeOperations.Save"/> writes.</summary>
     void Restore(Entry entry);
 
-    /// <summary>Starts writing a large collection as repeated calls of one command, such as SADD. Each call has the key and a batch of elements as arguments.</summary>
+    /// <summary>
+    /// Starts writing a large collection as repeated calls of one command, such as SADD. Each call has the key and a batch of elements as arguments.
+    /// </summary>
     void BeginBatches(ReadOnlySpan<byte> command);
 
     /// <summary>Adds a collection element that takes one argument, such as a set member, to the batched command being written.</summary>

@@ -18,7 +18,10 @@ internal unsafe interface IIncrementalSaveOperations : IMultiBlockValueOperation
     /// <summary>Whether the value is too large to copy or visit in one piece, so that snapshots visit it incrementally.</summary>
     bool IsWorthWalking(EntryBlock entry);
 
-    /// <summary>Returns a pointer to the large value's id in the <see cref="LargeValueSnapshotRegistry"/>, which lists under that id the snapshots that are iterating over the value.</summary>
+    /// <summary>
+    /// Returns a pointer to the large value's id in the <see cref="LargeValueSnapshotRegistry"/>, which lists under that id the snapshots that are iterating
+    /// over the value.
+    /// </summary>
     uint* SnapshotLinkOf(EntryBlock entry);
 
     /// <summary>Sets one snapshot's visited bit in all elements and nodes of a large value.</summary>
@@ -27,7 +30,9 @@ internal unsafe interface IIncrementalSaveOperations : IMultiBlockValueOperation
     /// <summary>Begins a snapshot's incremental iteration over a large value.</summary>
     LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap);
 
-    /// <summary>Returns the <see cref="RdbValueType"/> under which <see cref="SavePart"/> saves a large value, given the value's first chunk in the snapshot.</summary>
+    /// <summary>
+    /// Returns the <see cref="RdbValueType"/> under which <see cref="SavePart"/> saves a large value, given the value's first chunk in the snapshot.
+    /// </summary>
     byte RdbTypeOfParts(in SnapshotPart start);
 
     /// <summary>Writes one part of a large value in RDB format. It is called for every part, in order.</summary>

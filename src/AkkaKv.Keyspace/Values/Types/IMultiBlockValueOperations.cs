@@ -3,13 +3,22 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Types;
 
-/// <summary>The memory operations of a data type whose values can span many allocations. The value's header is stored with the key, and the rest elsewhere in the same heap. The methods are called only for an entry for which <see cref="EntryBlock.IsStructured"/> is true.</summary>
+/// <summary>
+/// The memory operations of a data type whose values can span many allocations. The value's header is stored with the key, and the rest elsewhere in the same
+/// heap. The methods are called only for an entry for which <see cref="EntryBlock.IsStructured"/> is true.
+/// </summary>
 internal unsafe interface IMultiBlockValueOperations
 {
-    /// <summary>Frees part of a large value, spending about one unit of <paramref name="budget"/> per element. Returns true when only the header stored with the key is left; until then the value may only be passed to this method again.</summary>
+    /// <summary>
+    /// Frees part of a large value, spending about one unit of <paramref name="budget"/> per element. Returns true when only the header stored with the key is
+    /// left; until then the value may only be passed to this method again.
+    /// </summary>
     bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget);
 
-    /// <summary>Turns a shallow copy of a value into a deep one. On entry, <paramref name="copy"/> has a bytewise copy of the value header of <paramref name="entry"/>; the memory blocks that the header refers to are then duplicated in <paramref name="heap"/>.</summary>
+    /// <summary>
+    /// Turns a shallow copy of a value into a deep one. On entry, <paramref name="copy"/> has a bytewise copy of the value header of <paramref name="entry"/>;
+    /// the memory blocks that the header refers to are then duplicated in <paramref name="heap"/>.
+    /// </summary>
     void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher);
 
     /// <summary>The bytes of native memory that a value of many memory blocks takes, excluding the header stored with its key.</summary>
@@ -18,6 +27,8 @@ internal unsafe interface IMultiBlockValueOperations
     /// <summary>The hash table that holds a large collection's elements; null if the collection does not use one.</summary>
     TableRoot* TableOf(EntryBlock entry);
 
-    /// <summary>The hash table of a large collection's elements, if <see cref="MemoryCompaction"/> may move them to defragment memory; null if they must not be moved.</summary>
+    /// <summary>
+    /// The hash table of a large collection's elements, if <see cref="MemoryCompaction"/> may move them to defragment memory; null if they must not be moved.
+    /// </summary>
     TableRoot* MovableElementsOf(EntryBlock entry);
 }

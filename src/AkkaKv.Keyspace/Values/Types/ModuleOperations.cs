@@ -27,7 +27,9 @@ internal abstract class ModuleOperations(string moduleName, int version) : TypeO
     /// <summary>Redis's object type number for module values, OBJ_MODULE.</summary>
     internal sealed override uint RedisNumber => 5;
 
-    /// <summary>Deserializes a value of this module type from its RDB fields, and stores it under a new key. An implementation must read all the fields.</summary>
+    /// <summary>
+    /// Deserializes a value of this module type from its RDB fields, and stores it under a new key. An implementation must read all the fields.
+    /// </summary>
     /// <exception cref="InvalidDataException">The fields are not a value of this type.</exception>
     public abstract void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields);
 

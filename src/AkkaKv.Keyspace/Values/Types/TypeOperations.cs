@@ -4,7 +4,12 @@ namespace AkkaKv.Keyspace.Values.Types;
 /// Everything that the server does with a value without knowing its type. There is one stateless instance per <see cref="DataType"/>, in
 /// <see cref="ValueTypes"/>. No operation has a default, so a type that lacks one does not compile.
 /// </summary>
-/// <remarks>A value stored in the same allocation as its key is freed, measured, copied and defragmented as plain bytes. A type whose values need further allocations also implements <see cref="IMultiBlockValueOperations"/>, and <see cref="IIncrementalSaveOperations"/> if snapshots save its values incrementally. A type that Redis provides through a module derives from <see cref="ModuleOperations"/>, which adds loading from an RDB; the other types implement <see cref="ICollectionOperations"/>, through which the RDB reader builds them.</remarks>
+/// <remarks>
+/// A value stored in the same allocation as its key is freed, measured, copied and defragmented as plain bytes. A type whose values need further allocations
+/// also implements <see cref="IMultiBlockValueOperations"/>, and <see cref="IIncrementalSaveOperations"/> if snapshots save its values incrementally. A type
+/// that Redis provides through a module derives from <see cref="ModuleOperations"/>, which adds loading from an RDB; the other types implement
+/// <see cref="ICollectionOperations"/>, through which the RDB reader builds them.
+/// </remarks>
 public abstract class TypeOperations
 {
     /// <summary>Redis frees a value in its background thread if the value consists of more than this number of allocations (lazyfree.c).</summary>
@@ -16,7 +21,10 @@ public abstract class TypeOperations
     /// <summary>The name that TYPE answers and SCAN … TYPE takes.</summary>
     public abstract ReadOnlySpan<byte> Name { get; }
 
-    /// <summary>Whether Redis's COPY command supports values of this type. If not, a Redis that replicates this server or loads its append-only file would skip a propagated COPY.</summary>
+    /// <summary>
+    /// Whether Redis's COPY command supports values of this type. If not, a Redis that replicates this server or loads its append-only file would skip a
+    /// propagated COPY.
+    /// </summary>
     public virtual bool IsCopiedByRedis => true;
 
     /// <summary>Redis's internal object type number for this data type. A value's DEBUG DIGEST starts from that number.</summary>

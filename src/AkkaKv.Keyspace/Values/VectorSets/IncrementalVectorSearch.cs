@@ -12,7 +12,10 @@ public readonly record struct SearchLimits(int Count, int Ef, long Effort, bool 
 /// <summary>Collects the elements that an <see cref="IncrementalVectorSearch"/> finds.</summary>
 public interface IMatchCollector
 {
-    /// <summary>Whether a vector set element with this sort key could still be among the search's results. The key orders elements by their distance from the query, nearest first.</summary>
+    /// <summary>
+    /// Whether a vector set element with this sort key could still be among the search's results. The key orders elements by their distance from the query,
+    /// nearest first.
+    /// </summary>
     bool Wants(long rank);
 
     /// <summary>Collects a vector set element that has passed the search's filter. If the set changes, the same element may be passed again.</summary>
@@ -34,10 +37,13 @@ public sealed unsafe class IncrementalVectorSearch : IGraphNodeLabeler
     // The state of the HNSW graph search; null for an exact search, which compares the query with every element.
     private readonly IncrementalGraphSearch? _walk;
 
-    // An exact vector search still has to compare the elements whose ids are below this value. It goes from high ids to low so that it misses none, because removing an element can only lower another element's id.
+    // An exact vector search still has to compare the elements whose ids are below this value. It goes from high ids to low so that it misses none, because
+    // removing an element can only lower another element's id.
     private int _idsLeft = int.MaxValue;
 
-    /// <summary>Begins a similarity search in a vector set. The length of the query vector must be the set's <see cref="VectorSetParameters.Dimensions"/>.</summary>
+    /// <summary>
+    /// Begins a similarity search in a vector set. The length of the query vector must be the set's <see cref="VectorSetParameters.Dimensions"/>.
+    /// </summary>
     public IncrementalVectorSearch(VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, IAttributeFilter? filter, IMatchCollector collector)
     {
         (_format, _filter, _collector) = (set.Graph->Format, filter, collector);
@@ -51,7 +57,10 @@ public sealed unsafe class IncrementalVectorSearch : IGraphNodeLabeler
         _walk.Begin(set.Graph->Entry, layer: 0, limits.Ef, effort: limits.Effort);
     }
 
-    /// <summary>Continues the vector search for about <paramref name="comparisons"/> distance computations, and returns true when it is finished. The vector set must be the one in which the search began.</summary>
+    /// <summary>
+    /// Continues the vector search for about <paramref name="comparisons"/> distance computations, and returns true when it is finished. The vector set must be
+    /// the one in which the search began.
+    /// </summary>
     public bool Advance(VectorSetView set, int comparisons)
     {
         var graph = set.Graph;

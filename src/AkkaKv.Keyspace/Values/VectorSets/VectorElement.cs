@@ -33,7 +33,10 @@ public readonly unsafe ref struct VectorElement
 
     internal GraphNode* Node { get; }
 
-    /// <summary>Decodes the element's vector, as VEMB returns it, into <paramref name="vector"/>, which receives <see cref="VectorSetParameters.Dimensions"/> components.</summary>
+    /// <summary>
+    /// Decodes the element's vector, as VEMB returns it, into <paramref name="vector"/>, which receives <see cref="VectorSetParameters.Dimensions"/>
+    /// components.
+    /// </summary>
     public void CopyVectorTo(Span<float> vector) => _graph->Format.Decode(Stored, Node->Scale, vector);
 
     /// <summary>The number of this element's neighbours in a layer of the HNSW graph. Layers range from 0 to <see cref="Level"/>.</summary>

@@ -3,7 +3,10 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>The projection matrix for VADD's REDUCE option: the first rows of a Hadamard matrix, scaled as in Redis. The matrix depends only on its dimensions, so vector sets do not store it.</summary>
+/// <summary>
+/// The projection matrix for VADD's REDUCE option: the first rows of a Hadamard matrix, scaled as in Redis. The matrix depends only on its dimensions, so
+/// vector sets do not store it.
+/// </summary>
 public static class VectorProjection
 {
     /// <summary>Projects a vector to the length of <paramref name="output"/>, which must not overlap it.</summary>

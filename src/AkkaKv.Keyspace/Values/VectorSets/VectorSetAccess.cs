@@ -22,7 +22,10 @@ public static unsafe class VectorSetAccess
         return new VectorSetEditor(database.Create(key, DataType.VectorSet, ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(VectorSetRoot))));
     }
 
-    /// <summary>Executes <c>VLOAD key element attributes record</c>, which transfers one element of a vector set that is too large for RESTORE. The first element creates the key. Returns false and changes nothing if the element's encoded record is corrupt or out of order.</summary>
+    /// <summary>
+    /// Executes <c>VLOAD key element attributes record</c>, which transfers one element of a vector set that is too large for RESTORE. The first element
+    /// creates the key. Returns false and changes nothing if the element's encoded record is corrupt or out of order.
+    /// </summary>
     /// <param name="database">The database that holds the vector set.</param>
     /// <param name="key">The key of the vector set.</param>
     /// <param name="entry">The key's entry, which holds a vector set or does not exist.</param>

@@ -4,14 +4,19 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>Allocates and frees the native memory of a vector set. The caller updates <see cref="VectorSetRoot.Bytes"/>. This struct has no state of its own; it only points to the vector set's header and heap.</summary>
+/// <summary>
+/// Allocates and frees the native memory of a vector set. The caller updates <see cref="VectorSetRoot.Bytes"/>. This struct has no state of its own; it only
+/// points to the vector set's header and heap.
+/// </summary>
 internal readonly unsafe struct VectorSetAllocator(VectorSetRoot* root, NativeHeap heap)
 {
     public GraphEditor Graph => new(&root->Graph, heap);
 
     private OrderStatisticTree Names => new(&root->Names, heap);
 
-    /// <summary>Adds an element's name to the vector set, for an HNSW node that is not yet part of the graph. If memory runs out, the HNSW node is freed.</summary>
+    /// <summary>
+    /// Adds an element's name to the vector set, for an HNSW node that is not yet part of the graph. If memory runs out, the HNSW node is freed.
+    /// </summary>
     public void AddName(GraphNode* node, ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes)
     {
         try
@@ -48,7 +53,10 @@ internal readonly unsafe struct VectorSetAllocator(VectorSetRoot* root, NativeHe
         Graph.Remove(node);
     }
 
-    /// <summary>Completes a deep copy of a vector set. The copy's header starts as a bytewise copy of <paramref name="source"/>, and this method gives it its own copy of the data. If memory runs out, everything allocated for the copy is freed.</summary>
+    /// <summary>
+    /// Completes a deep copy of a vector set. The copy's header starts as a bytewise copy of <paramref name="source"/>, and this method gives it its own copy
+    /// of the data. If memory runs out, everything allocated for the copy is freed.
+    /// </summary>
     public void CopyFrom(VectorSetRoot* source)
     {
         root->Names = default;
@@ -65,7 +73,8 @@ internal readonly unsafe struct VectorSetAllocator(VectorSetRoot* root, NativeHe
         }
         catch (OutOfMemoryException)
         {
-            // Memory ran out while the vector set was being copied. Some copied graph nodes still point to the source set's elements, so clear those pointers before freeing the copy.
+            // Memory ran out while the vector set was being copied. Some copied graph nodes still point to the source set's elements, so clear those pointers
+            // before freeing the copy.
             for (var id = 0; id < root->Graph.Count; id++)
             {
                 if (root->Graph.Nodes[id]->Owner == source->Graph.Nodes[id]->Owner)

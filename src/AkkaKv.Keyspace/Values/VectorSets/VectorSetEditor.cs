@@ -2,7 +2,9 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>Modifies a vector set. The editor is valid only as long as the set's keyspace entry is. If the set becomes empty, the caller must remove its key.</summary>
+/// <summary>
+/// Modifies a vector set. The editor is valid only as long as the set's keyspace entry is. If the set becomes empty, the caller must remove its key.
+/// </summary>
 public readonly unsafe struct VectorSetEditor
 {
     private readonly ValueLocation _location;
@@ -104,7 +106,10 @@ public readonly unsafe struct VectorSetEditor
         Blocks.Graph.Remove(old);
     }
 
-    /// <summary>Wraps one change to a vector set. It first lets running snapshots copy the set, and on disposal updates the set's memory usage, even if the change failed.</summary>
+    /// <summary>
+    /// Wraps one change to a vector set. It first lets running snapshots copy the set, and on disposal updates the set's memory usage, even if the change
+    /// failed.
+    /// </summary>
     private readonly ref struct VectorSetEditScope
     {
         private readonly ValueLocation _location;

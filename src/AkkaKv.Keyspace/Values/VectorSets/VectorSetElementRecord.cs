@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>The VLOAD encoding of one element of a vector set that is too large for RESTORE. It has a header, the stored vector, and the layer and neighbour id of each HNSW link. Elements are sent in id order and list only links to earlier elements, so the graph is valid after each one and need not be rebuilt.</summary>
+/// <summary>
+/// The VLOAD encoding of one element of a vector set that is too large for RESTORE. It has a header, the stored vector, and the layer and neighbour id of each
+/// HNSW link. Elements are sent in id order and list only links to earlier elements, so the graph is valid after each one and need not be rebuilt.
+/// </summary>
 internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> bytes)
 {
     private const int Version = 1;
@@ -84,7 +87,9 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
         return true;
     }
 
-    /// <summary>Allocates a node for the vector set's HNSW graph and copies this VLOAD record's vector into it. The node is not yet added to the graph.</summary>
+    /// <summary>
+    /// Allocates a node for the vector set's HNSW graph and copies this VLOAD record's vector into it. The node is not yet added to the graph.
+    /// </summary>
     public GraphNode* Allocate(GraphRoot* graph, GraphEditor editor)
     {
         var node = editor.Allocate(Head.Level, Head.BaseRoom, Head.UpperRoom);

@@ -18,7 +18,8 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAlloca
     private readonly List<ulong> _savedIds = [];
     private readonly List<int> _starts = [];
 
-    // The saved links of the vector set's graph. For each layer of each graph node it holds the number of links, followed by the neighbours' ids in sorted order.
+    // The saved links of the vector set's graph. For each layer of each graph node it holds the number of links, followed by the neighbours' ids in sorted
+    // order.
     private readonly List<ulong> _links = [];
 
     public static void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields)

@@ -40,7 +40,9 @@ internal sealed unsafe class VectorSetOperations() : ModuleOperations("vectorset
 
     public TableRoot* MovableElementsOf(EntryBlock entry) => null;
 
-    /// <summary>A vector set's digest omits the HNSW graph, because Redis assigns graph levels at random, so two sets with the same elements can have different graphs.</summary>
+    /// <summary>
+    /// A vector set's digest omits the HNSW graph, because Redis assigns graph levels at random, so two sets with the same elements can have different graphs.
+    /// </summary>
     internal override void Digest(Entry entry, ref ValueDigest digest)
     {
         var set = entry.ReadVectorSet();

@@ -14,7 +14,11 @@ internal enum SavedVectorSetFields : ulong
     Attributes = 2,
 }
 
-/// <summary>Serialises a vector set in Redis's format: dimensions, element count, quantization combined with the HNSW parameter M, <see cref="SavedVectorSetFields"/>, the projection matrix, and the elements. Each element has its name, attributes and vector, then a length-prefixed list of numbers: its graph node's id and level, the links of each layer (count, capacity, neighbour ids and the longest link), and the vector's scale.</summary>
+/// <summary>
+/// Serialises a vector set in Redis's format: dimensions, element count, quantization combined with the HNSW parameter M, <see cref="SavedVectorSetFields"/>,
+/// the projection matrix, and the elements. Each element has its name, attributes and vector, then a length-prefixed list of numbers: its graph node's id and
+/// level, the links of each layer (count, capacity, neighbour ids and the longest link), and the vector's scale.
+/// </summary>
 internal static unsafe class VectorSetSaver
 {
     /// <summary>In a saved vector set, the graph parameter M is stored in the bits above the quantization's byte.</summary>

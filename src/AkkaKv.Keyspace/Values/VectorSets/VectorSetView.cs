@@ -3,7 +3,9 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>Filters the results of a vector set search by the elements' attributes. An element without attributes is excluded without calling the filter.</summary>
+/// <summary>
+/// Filters the results of a vector set search by the elements' attributes. An element without attributes is excluded without calling the filter.
+/// </summary>
 public interface IAttributeFilter
 {
     /// <summary>Whether an element with these attributes may be returned. It must not search a vector set.</summary>
@@ -84,7 +86,10 @@ public readonly unsafe ref struct VectorSetView
         return new VectorMatches(graph, found) { HasUsedUpEffort = search.HasUsedUpEffort };
     }
 
-    /// <summary>Finds the exact <paramref name="count"/> nearest elements by comparing the query with every vector. The other arguments mean the same as in <see cref="Search"/>.</summary>
+    /// <summary>
+    /// Finds the exact <paramref name="count"/> nearest elements by comparing the query with every vector. The other arguments mean the same as in
+    /// <see cref="Search"/>.
+    /// </summary>
     public VectorMatches Scan(ReadOnlySpan<float> query, int count, IAttributeFilter? filter = null)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);

@@ -3,7 +3,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Appends blocks of propagated commands to the append-only file, each preceded by its <see cref="AofChecksum"/> line. A block is written completely or not at all. Used by one thread at a time.</summary>
+/// <summary>
+/// Appends blocks of propagated commands to the append-only file, each preceded by its <see cref="AofChecksum"/> line. A block is written completely or not at
+/// all. Used by one thread at a time.
+/// </summary>
 /// <param name="scout">A cursor on the stream that only this class uses, for reading ahead.</param>
 internal sealed class AofBlockWriter(ReplicationCursor scout)
 {
@@ -13,7 +16,10 @@ internal sealed class AofBlockWriter(ReplicationCursor scout)
     private readonly byte[] _gathered = new byte[AofChecksum.LineLengthMax + GatheredMax];
     private long? _validLength;
 
-    /// <summary>Appends the next bytes of the replication stream to the append-only file, and advances the cursor <paramref name="next"/> past them. The bytes must end at a command boundary.</summary>
+    /// <summary>
+    /// Appends the next bytes of the replication stream to the append-only file, and advances the cursor <paramref name="next"/> past them. The bytes must end
+    /// at a command boundary.
+    /// </summary>
     /// <exception cref="IOException">The disk is full or broken. The stream cursor has not moved.</exception>
     public void Write(IAofFile file, ReplicationCursor next, long length)
     {

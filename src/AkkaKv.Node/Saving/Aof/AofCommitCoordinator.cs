@@ -29,7 +29,10 @@ internal sealed class AofCommitCoordinator
     /// <param name="policy">The <c>appendfsync</c> setting.</param>
     /// <param name="hasTimestamps">The <c>aof-timestamp-enabled</c> setting.</param>
     /// <param name="commits">Holds the replies that wait for the append-only file.</param>
-    /// <param name="needsRewrite">Requests a rewrite of the append-only file. Called repeatedly after the disk has recovered from an error, as long as the file may lack acknowledged writes.</param>
+    /// <param name="needsRewrite">
+    /// Requests a rewrite of the append-only file. Called repeatedly after the disk has recovered from an error, as long as the file may lack acknowledged
+    /// writes.
+    /// </param>
     public AofCommitCoordinator(SavingContext context, FsyncPolicy policy, bool hasTimestamps, CommitGate commits, Action needsRewrite)
     {
         (_context, _host, _commits, _needsRewrite) = (context, context.Host, commits, needsRewrite);
@@ -45,7 +48,9 @@ internal sealed class AofCommitCoordinator
     /// <summary>The replication offset up to which the file is fsynced.</summary>
     public long FsyncedReplicationOffset => _fsyncedOffsets.Reached;
 
-    /// <summary>The replication offset up to which the append-only file has the writes, and how durable they are under the <c>appendfsync</c> setting.</summary>
+    /// <summary>
+    /// The replication offset up to which the append-only file has the writes, and how durable they are under the <c>appendfsync</c> setting.
+    /// </summary>
     /// <remarks>
     /// After a failed fsync the system may drop the pages that it could not write. Until the file is rewritten, only memory is certain to have every write.
     /// </remarks>
@@ -78,7 +83,10 @@ internal sealed class AofCommitCoordinator
         }
     }
 
-    /// <summary>Closes the current append-only file and starts appending commands to the given file. Replies do not wait for the new file to be written until <see cref="CommitGate.Use"/> is called.</summary>
+    /// <summary>
+    /// Closes the current append-only file and starts appending commands to the given file. Replies do not wait for the new file to be written until
+    /// <see cref="CommitGate.Use"/> is called.
+    /// </summary>
     public void Open(IAofFile file)
     {
         Close();
@@ -99,7 +107,10 @@ internal sealed class AofCommitCoordinator
         Stream = null;
     }
 
-    /// <summary>Closes the append-only file for a shutdown that does not wait for the disk. Replies still waiting for the file are never sent, because they would acknowledge writes that may be lost.</summary>
+    /// <summary>
+    /// Closes the append-only file for a shutdown that does not wait for the disk. Replies still waiting for the file are never sent, because they would
+    /// acknowledge writes that may be lost.
+    /// </summary>
     public void Abandon()
     {
         _commits.ReleaseReady();
@@ -168,7 +179,8 @@ internal sealed class AofCommitCoordinator
             stream.EndTurn();
         }
 
-        // Check for an AOF write error on behalf of the waiting replies. The writer reports an error only once, and may have failed while the keyspace was handling the current message.
+        // Check for an AOF write error on behalf of the waiting replies. The writer reports an error only once, and may have failed while the keyspace was
+        // handling the current message.
         if (!_commits.IsEmpty && stream.Writer.Error is not null)
         {
             _commits.ReleaseReady();

@@ -3,7 +3,9 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Reads ahead in an append-only file that is being replayed, to find where its data really end and to find the checksum of a block of commands.</summary>
+/// <summary>
+/// Reads ahead in an append-only file that is being replayed, to find where its data really end and to find the checksum of a block of commands.
+/// </summary>
 internal sealed class AofFileReader
 {
     private readonly IDiskFile _file;

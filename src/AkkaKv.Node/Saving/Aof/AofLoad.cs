@@ -79,7 +79,9 @@ internal sealed class AofLoad(
     /// <summary>Whether the node is running and its writer owns the append-only files, so that loading may only read them.</summary>
     public bool IsLive { get; init; }
 
-    /// <summary>Whether the machine has not rebooted since the append-only file was written. If so, zeros at the end of the file cannot be due to a power loss.</summary>
+    /// <summary>
+    /// Whether the machine has not rebooted since the append-only file was written. If so, zeros at the end of the file cannot be due to a power loss.
+    /// </summary>
     public bool IsSameBoot { get; init; }
 
     /// <summary>After loading, the incremental append-only file to append to. <see cref="TakeIncrement"/> transfers its ownership.</summary>

@@ -26,7 +26,9 @@ internal sealed class AofMonitor(ILog log)
     /// <summary>Forgets the last disk error when a new stream to the append-only file begins.</summary>
     public void Reset() => _shownError = null;
 
-    /// <summary>Logs when a write error of the append-only file begins or ends, and when its fsync stalls. Returns false while there is a write error.</summary>
+    /// <summary>
+    /// Logs when a write error of the append-only file begins or ends, and when its fsync stalls. Returns false while there is a write error.
+    /// </summary>
     public bool Observe(AofStream stream)
     {
         var error = stream.Writer.Error;

@@ -64,7 +64,9 @@ internal sealed class AofOutput
 
     /// <summary>Appends the next bytes of the command stream to the append-only file, as one checksummed block.</summary>
     /// <param name="length">The number of stream bytes to write.</param>
-    /// <param name="keepsUntilFsync">Whether the written bytes are kept in memory until they are fsynced, so that they can be written again if the fsync fails.</param>
+    /// <param name="keepsUntilFsync">
+    /// Whether the written bytes are kept in memory until they are fsynced, so that they can be written again if the fsync fails.
+    /// </param>
     /// <exception cref="IOException">The disk is full or has failed. The written and fsynced offsets are unchanged.</exception>
     public void Write(long length, bool keepsUntilFsync)
     {
@@ -80,7 +82,10 @@ internal sealed class AofOutput
     }
 
     /// <summary>Fsyncs the append-only file on the calling thread.</summary>
-    /// <exception cref="IOException">The fsync failed. Either <see cref="Written"/> was moved back so that the unsynced bytes are written again, or they could not be written again and <see cref="UnrepairedFsyncFailures"/> was incremented.</exception>
+    /// <exception cref="IOException">
+    /// The fsync failed. Either <see cref="Written"/> was moved back so that the unsynced bytes are written again, or they could not be written again and
+    /// <see cref="UnrepairedFsyncFailures"/> was incremented.
+    /// </exception>
     public void Fsync()
     {
         var start = _clock.Nanoseconds;

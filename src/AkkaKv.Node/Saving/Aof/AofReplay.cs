@@ -63,7 +63,9 @@ internal sealed class AofReplay : IDisposable
     /// <param name="file">The append-only file to replay.</param>
     /// <param name="from">The file position of the first command.</param>
     /// <param name="size">The size of the append-only file in bytes.</param>
-    /// <param name="beginsWithBlock">Whether the append-only file must begin with a checksum line, according to its manifest. This holds even if a crash has destroyed that line.</param>
+    /// <param name="beginsWithBlock">
+    /// Whether the append-only file must begin with a checksum line, according to its manifest. This holds even if a crash has destroyed that line.
+    /// </param>
     /// <param name="progressed">Called with the number of bytes of each part of the file that has been replayed.</param>
     /// <param name="cancellation">Cancels the replay of the append-only file.</param>
     /// <returns>
@@ -171,7 +173,10 @@ internal sealed class AofReplay : IDisposable
         return position;
     }
 
-    /// <summary>If an annotation in the append-only file is a checksum line, verifies the commands that it covers before any of them is executed. Returns true if those commands were only partly written.</summary>
+    /// <summary>
+    /// If an annotation in the append-only file is a checksum line, verifies the commands that it covers before any of them is executed. Returns true if those
+    /// commands were only partly written.
+    /// </summary>
     private bool BeginsTornBlock(AofFileReader reader, ReadOnlySpan<byte> bytes, int lineLength, long offset)
     {
         if (!AofChecksum.Begins(bytes))
@@ -199,7 +204,9 @@ internal sealed class AofReplay : IDisposable
         return false;
     }
 
-    /// <summary>Scans the next command or annotation in the append-only file. Returns null if it is malformed because a write that began at this offset was interrupted.</summary>
+    /// <summary>
+    /// Scans the next command or annotation in the append-only file. Returns null if it is malformed because a write that began at this offset was interrupted.
+    /// </summary>
     private static AofItemKind? ScanAt(AofFileReader reader, ReadOnlySpan<byte> bytes, long offset, out long length)
     {
         try
@@ -252,7 +259,8 @@ internal sealed class AofReplay : IDisposable
                 FailedCount++;
             }
 
-            // Once a command changes the data, the last replication position recorded in the file is out of date. SELECT and commands queued in an open transaction change nothing.
+            // Once a command changes the data, the last replication position recorded in the file is out of date. SELECT and commands queued in an open
+            // transaction change nothing.
             _hasRest = _hasRest || (session.Transaction is null && !Ascii.EqualsIgnoreCase(request[0], "SELECT"u8));
             offset += request.Raw.Length;
         }

@@ -101,7 +101,10 @@ internal sealed class AofStream
         }
     }
 
-    /// <summary>Appends a line with the current replication position to the append-only file. From then on, commands are held back until the next position line follows them, so that the file always ends with a position.</summary>
+    /// <summary>
+    /// Appends a line with the current replication position to the append-only file. From then on, commands are held back until the next position line follows
+    /// them, so that the file always ends with a position.
+    /// </summary>
     public void AppendPosition(in AofPosition position)
     {
         if (position == _position && _notedAt == _queue.EndOffset)
@@ -129,7 +132,10 @@ internal sealed class AofStream
         _writer.Wake();
     }
 
-    /// <summary>Switches to a new append-only file. If the old file ends with a replication position, that position is written to the new file and fsynced before <paramref name="done"/> is called. The AOF's base snapshot has no position, so otherwise none would be left after a rewrite.</summary>
+    /// <summary>
+    /// Switches to a new append-only file. If the old file ends with a replication position, that position is written to the new file and fsynced before
+    /// <paramref name="done"/> is called. The AOF's base snapshot has no position, so otherwise none would be left after a rewrite.
+    /// </summary>
     /// <param name="open">Creates the new append-only file. If this function throws, the old file stays in use.</param>
     /// <param name="done">Called on the writer's thread after the switch of files, with an error text or null.</param>
     public void SwitchTo(Func<IAofFile> open, Action<string?> done)

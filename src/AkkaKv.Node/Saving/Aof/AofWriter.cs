@@ -19,10 +19,16 @@ internal sealed class AofWriter
     /// <summary>The most bytes written to the append-only file on the keyspace's thread, for which every client waits.</summary>
     private const int HereBytesMax = 64 * 1024;
 
-    /// <summary>If a write to the append-only file takes this long, the keyspace's thread leaves all disk I/O to the background worker for the next <see cref="SpareMs"/> milliseconds.</summary>
+    /// <summary>
+    /// If a write to the append-only file takes this long, the keyspace's thread leaves all disk I/O to the background worker for the next
+    /// <see cref="SpareMs"/> milliseconds.
+    /// </summary>
     private const long SlowWriteMs = 10;
 
-    /// <summary>If an fsync of the append-only file takes this long, the keyspace's thread leaves all disk I/O to the background worker for a while, as with <see cref="SlowWriteMs"/>.</summary>
+    /// <summary>
+    /// If an fsync of the append-only file takes this long, the keyspace's thread leaves all disk I/O to the background worker for a while, as with
+    /// <see cref="SlowWriteMs"/>.
+    /// </summary>
     private const long SlowFsyncMs = 25;
 
     private const long SpareMs = 1000;
@@ -51,7 +57,10 @@ internal sealed class AofWriter
     private int _policy;
     private bool _isFsyncSuspended;
 
-    /// <summary>Whether the background worker is using the append-only file. That is the case from when it starts working until it goes to sleep, and permanently once it has closed the file. Guarded by <see cref="_work"/>.</summary>
+    /// <summary>
+    /// Whether the background worker is using the append-only file. That is the case from when it starts working until it goes to sleep, and permanently once
+    /// it has closed the file. Guarded by <see cref="_work"/>.
+    /// </summary>
     private bool _workerHasFile;
 
     /// <param name="machine">Provides the clock and the worker threads.</param>
@@ -119,7 +128,10 @@ internal sealed class AofWriter
 
     private bool IsFileFree => !_workerHasFile && !_background.IsRunning && _orders.First is null;
 
-    /// <summary>Allows the command stream to be written to the append-only file up to the given offset. The offset must lie between two commands and outside a transaction.</summary>
+    /// <summary>
+    /// Allows the command stream to be written to the append-only file up to the given offset. The offset must lie between two commands and outside a
+    /// transaction.
+    /// </summary>
     public void Release(long offset) => Volatile.Write(ref _released, offset);
 
     /// <summary>Wakes the writer's worker because bytes were appended to the stream. Cheap while the worker is awake.</summary>
@@ -200,7 +212,8 @@ internal sealed class AofWriter
 
             (_pacing.Policy, _pacing.IsFsyncSuspended) = (FsyncPolicy.Always, false);
 
-            // Turn off the callback that reports write progress, because the caller checks the progress itself. It is turned on again only if the write or fsync fails.
+            // Turn off the callback that reports write progress, because the caller checks the progress itself. It is turned on again only if the write or
+            // fsync fails.
             var isAwaited = Interlocked.Exchange(ref _isAwaited, 0);
             if (waiting > 0)
             {
@@ -231,7 +244,10 @@ internal sealed class AofWriter
         }
     }
 
-    /// <summary>Tells the append-only file's writer that someone is waiting for it. Until <see cref="AwaitNothing"/>, it does not delay writes for batching, and reports every completed write and fsync. The caller must check the written and fsynced offsets after this call.</summary>
+    /// <summary>
+    /// Tells the append-only file's writer that someone is waiting for it. Until <see cref="AwaitNothing"/>, it does not delay writes for batching, and reports
+    /// every completed write and fsync. The caller must check the written and fsynced offsets after this call.
+    /// </summary>
     public void Await()
     {
         if (Interlocked.Exchange(ref _isAwaited, 1) == 0 && Volatile.Read(ref _state) == Gathering)
@@ -240,7 +256,9 @@ internal sealed class AofWriter
         }
     }
 
-    /// <summary>Cancels <see cref="Await"/>. Call it when no reply to a client and no confirmation to the master is waiting for the append-only file any more.</summary>
+    /// <summary>
+    /// Cancels <see cref="Await"/>. Call it when no reply to a client and no confirmation to the master is waiting for the append-only file any more.
+    /// </summary>
     public void AwaitNothing() => Volatile.Write(ref _isAwaited, 0);
 
     /// <summary>Queues an action that the append-only file's writer performs once the command stream is on disk up to the action's offset.</summary>
@@ -250,7 +268,10 @@ internal sealed class AofWriter
         _worker.Wake();
     }
 
-    /// <summary>Blocks until the append-only file is fsynced up to the given offset of the command stream, so use it only for rare events such as a shutdown. Returns an error message, or null on success.</summary>
+    /// <summary>
+    /// Blocks until the append-only file is fsynced up to the given offset of the command stream, so use it only for rare events such as a shutdown. Returns an
+    /// error message, or null on success.
+    /// </summary>
     public string? Flush(long offset, TimeSpan timeMax)
     {
         var failures = Volatile.Read(ref _failures);
@@ -278,7 +299,8 @@ internal sealed class AofWriter
             EndBackgroundFsync();
             var now = _clock.MonotonicMs;
 
-            // Count the writable bytes before reading the queue of actions. In the other order, a queued switch to a new file could be missed, and bytes that belong in the new file would go to the old one.
+            // Count the writable bytes before reading the queue of actions. In the other order, a queued switch to a new file could be missed, and bytes that
+            // belong in the new file would go to the old one.
             var released = CountReleased();
             var order = _orders.First;
             (_pacing.Policy, _pacing.IsFsyncSuspended) = (Policy, IsFsyncSuspended);
@@ -302,7 +324,8 @@ internal sealed class AofWriter
 
     private WorkerNextStep Sleep(long waiting, bool awaitsBytes, long waitMs)
     {
-        // While the append-only file's worker is collecting bytes for a batch, it is woken early only if a client starts to wait for them. While it is idle, any new bytes wake it.
+        // While the append-only file's worker is collecting bytes for a batch, it is woken early only if a client starts to wait for them. While it is idle,
+        // any new bytes wake it.
         Interlocked.Exchange(ref _state, waiting > 0 ? Gathering : Idle);
         var hasNews = waiting > 0 ? !_pacing.IsAwaited && Volatile.Read(ref _isAwaited) == 1 : awaitsBytes && CountReleased() > 0;
         if (hasNews)

@@ -3,7 +3,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Runs one fsync at a time on a separate thread, so that a slow fsync does not block the AOF writer, whose writes delay client replies. Only the AOF writer may use members other than <see cref="IsRunning"/>.</summary>
+/// <summary>
+/// Runs one fsync at a time on a separate thread, so that a slow fsync does not block the AOF writer, whose writes delay client replies. Only the AOF writer
+/// may use members other than <see cref="IsRunning"/>.
+/// </summary>
 /// <param name="workers">Starts the worker thread that runs the fsyncs.</param>
 /// <param name="ended">Called on the worker thread when an fsync has returned.</param>
 internal sealed class BackgroundFsync(IWorkers workers, Action ended)
@@ -32,7 +35,9 @@ internal sealed class BackgroundFsync(IWorkers workers, Action ended)
         (_worker ??= workers.StartWorker("aof-fsync", Step)).Wake();
     }
 
-    /// <summary>Collects the result of a finished background fsync; each result is returned only once. Returns false while the fsync is running, or if none was started.</summary>
+    /// <summary>
+    /// Collects the result of a finished background fsync; each result is returned only once. Returns false while the fsync is running, or if none was started.
+    /// </summary>
     public bool TryTake(out FsyncResult result)
     {
         if (Volatile.Read(ref _state) != Answered)

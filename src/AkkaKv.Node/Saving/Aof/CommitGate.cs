@@ -16,7 +16,10 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
 
     private readonly Queue<HeldReply> _held = new();
 
-    /// <summary>Replies that need no majority have their own queue, so that they do not wait behind those that do. One of them may be the handshake reply to the very replica that is needed for a majority.</summary>
+    /// <summary>
+    /// Replies that need no majority have their own queue, so that they do not wait behind those that do. One of them may be the handshake reply to the very
+    /// replica that is needed for a majority.
+    /// </summary>
     private readonly Queue<HeldReply> _heldForFile = new();
 
     /// <summary>The stream of commands that is written to the append-only file; null if there is no such stream or replies do not wait for the file.</summary>
@@ -28,10 +31,16 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     /// <summary>The quorum of the shard.</summary>
     public IReplyQuorum? Quorum => quorum;
 
-    /// <summary>Whether client writes are being refused because the append-only file cannot be written; valid while the keyspace handles its current message. Replies then do not wait for changes that are still appended, such as deletions of expired keys, because no client is told about those.</summary>
+    /// <summary>
+    /// Whether client writes are being refused because the append-only file cannot be written; valid while the keyspace handles its current message. Replies
+    /// then do not wait for changes that are still appended, such as deletions of expired keys, because no client is told about those.
+    /// </summary>
     public bool AreWritesRefused { get; set; }
 
-    /// <summary>The current end offset of the append-only file's command stream. Pass it to <see cref="HasWrittenSince"/> later to learn whether a client has written in between.</summary>
+    /// <summary>
+    /// The current end offset of the append-only file's command stream. Pass it to <see cref="HasWrittenSince"/> later to learn whether a client has written in
+    /// between.
+    /// </summary>
     public long WriteOffset => AreWritesRefused ? long.MaxValue : Stream?.EndOffset ?? 0;
 
     /// <summary>Whether no reply is held.</summary>
@@ -39,7 +48,9 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
 
     private long Now => clock.MonotonicMs;
 
-    /// <summary>Switches the append-only file stream that new replies wait for. Replies that were waiting for the previous stream no longer wait for any file.</summary>
+    /// <summary>
+    /// Switches the append-only file stream that new replies wait for. Replies that were waiting for the previous stream no longer wait for any file.
+    /// </summary>
     public void Use(AofStream? stream)
     {
         StopWaitingForFile(_held);
@@ -75,10 +86,16 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         return true;
     }
 
-    /// <summary>Queues replies that this node produced as master, but whose writes had not reached a majority when it was replaced. Those writes can no longer be confirmed, so the replies fail as soon as they reach the head of the queue.</summary>
+    /// <summary>
+    /// Queues replies that this node produced as master, but whose writes had not reached a majority when it was replaced. Those writes can no longer be
+    /// confirmed, so the replies fail as soon as they reach the head of the queue.
+    /// </summary>
     public void HoldInDoubt(IHeldConnection connection) => _held.Enqueue(new HeldReply(connection, 0, 0, long.MaxValue, IsInDoubt: true));
 
-    /// <summary>Sends the waiting replies that are ready, and returns whether any are still waiting. It first ends all CHECKPOINT MARK pauses, which delay replies for a backup, because a failover does not wait for those.</summary>
+    /// <summary>
+    /// Sends the waiting replies that are ready, and returns whether any are still waiting. It first ends all CHECKPOINT MARK pauses, which delay replies for a
+    /// backup, because a failover does not wait for those.
+    /// </summary>
     public bool OwesAnswers()
     {
         Checkpoints.EndAll();
@@ -119,7 +136,8 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         // First release the replies whose writes a majority already has.
         ReleaseReady();
 
-        // Releasing a connection's replies may immediately queue its next replies for the quorum. The loop must fail those too, because once this node is a replica it would send them as successes.
+        // Releasing a connection's replies may immediately queue its next replies for the quorum. The loop must fail those too, because once this node is a
+        // replica it would send them as successes.
         while (_held.TryDequeue(out var held))
         {
             held.Connection.FailHeldUnknown(endsAnyway: true);
@@ -195,10 +213,16 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
 
     /// <summary>A client's reply that waits until its writes are durable.</summary>
     /// <param name="Connection">The client's connection.</param>
-    /// <param name="InFile">The offset in the append-only file's command stream that must be in the file before the reply is sent; 0 if the reply does not wait for the file.</param>
+    /// <param name="InFile">
+    /// The offset in the append-only file's command stream that must be in the file before the reply is sent; 0 if the reply does not wait for the file.
+    /// </param>
     /// <param name="Elsewhere">The replication offset that a majority must reach; 0: none.</param>
     /// <param name="Until">The deadline after which the reply fails with an unknown outcome.</param>
-    /// <param name="Checkpoint">The number of the latest CHECKPOINT MARK pause, during which replies are delayed for a backup, that must end before the reply is sent; 0 for none.</param>
-    /// <param name="IsInDoubt">Whether the reply must become an error because this node was replaced as master before a majority had its writes; see <see cref="HoldInDoubt"/>.</param>
+    /// <param name="Checkpoint">
+    /// The number of the latest CHECKPOINT MARK pause, during which replies are delayed for a backup, that must end before the reply is sent; 0 for none.
+    /// </param>
+    /// <param name="IsInDoubt">
+    /// Whether the reply must become an error because this node was replaced as master before a majority had its writes; see <see cref="HoldInDoubt"/>.
+    /// </param>
     private readonly record struct HeldReply(IHeldConnection Connection, long InFile, long Elsewhere, long Until, long Checkpoint = 0, bool IsInDoubt = false);
 }

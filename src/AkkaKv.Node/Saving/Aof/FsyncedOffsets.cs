@@ -1,6 +1,9 @@
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>Maps the fsynced offset of the append-only file to a replication offset, using pairs of the two offsets recorded after the keyspace handles a message. Not every pair is kept, so the result may lag, at most by the commands executed during one disk operation.</summary>
+/// <summary>
+/// Maps the fsynced offset of the append-only file to a replication offset, using pairs of the two offsets recorded after the keyspace handles a message. Not
+/// every pair is kept, so the result may lag, at most by the commands executed during one disk operation.
+/// </summary>
 internal sealed class FsyncedOffsets
 {
     private const int PairsMax = 64;

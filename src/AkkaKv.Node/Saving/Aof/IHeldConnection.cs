@@ -6,7 +6,10 @@ internal interface IHeldConnection
     /// <summary>Replaces the replies that wait for their writes to become durable with an error. The caller calls <see cref="ReleaseHeld"/> next.</summary>
     void FailHeld(string error);
 
-    /// <summary>Fails the replies that wait for their writes to become durable, because it is unknown whether a majority has those writes. The caller calls <see cref="ReleaseHeld"/> next.</summary>
+    /// <summary>
+    /// Fails the replies that wait for their writes to become durable, because it is unknown whether a majority has those writes. The caller calls
+    /// <see cref="ReleaseHeld"/> next.
+    /// </summary>
     /// <param name="endsAnyway">Whether the client's connection is about to end.</param>
     void FailHeldUnknown(bool endsAnyway);
 

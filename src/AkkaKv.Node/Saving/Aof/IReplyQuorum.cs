@@ -6,10 +6,14 @@ internal interface IReplyQuorum
     /// <summary>Whether the shard has a quorum.</summary>
     bool IsOn { get; }
 
-    /// <summary>Whether this node is the quorum's master and has permission to write. The value is fixed while the keyspace actor handles one message.</summary>
+    /// <summary>
+    /// Whether this node is the quorum's master and has permission to write. The value is fixed while the keyspace actor handles one message.
+    /// </summary>
     bool ServesByLease { get; }
 
-    /// <summary>Whether replies must be delayed, because they could show data that a majority of the quorum does not have yet, or that another master may have changed.</summary>
+    /// <summary>
+    /// Whether replies must be delayed, because they could show data that a majority of the quorum does not have yet, or that another master may have changed.
+    /// </summary>
     bool HoldsReplies { get; }
 
     /// <summary>The replication offset after the commands executed so far.</summary>

@@ -60,7 +60,10 @@ internal sealed class NodeAof
     /// <summary>The replication offset up to which the file is fsynced.</summary>
     public long FsyncedReplicationOffset => _feed.FsyncedReplicationOffset;
 
-    /// <summary>The replication offset up to which writes are in the append-only file, and how durable they are under the <c>appendfsync</c> setting. The offset is null if there is no usable file.</summary>
+    /// <summary>
+    /// The replication offset up to which writes are in the append-only file, and how durable they are under the <c>appendfsync</c> setting. The offset is null
+    /// if there is no usable file.
+    /// </summary>
     public (long? Offset, DurabilityLevel By) Kept => !IsComplete || _context.Host.GetAofPosition() is null ? (null, DurabilityLevel.Memory) : _feed.Kept;
 
     /// <summary>Continues appending to the last incremental append-only file after the data were loaded.</summary>
@@ -140,7 +143,10 @@ internal sealed class NodeAof
         }
     }
 
-    /// <summary>Decides whether an append-only file error makes the node refuse writes, once before each message to the keyspace actor. If a disk error could change the decision in the middle of a message, the reply to a write might be sent without waiting for the file.</summary>
+    /// <summary>
+    /// Decides whether an append-only file error makes the node refuse writes, once before each message to the keyspace actor. If a disk error could change the
+    /// decision in the middle of a message, the reply to a write might be sent without waiting for the file.
+    /// </summary>
     public void BeginTurn()
     {
         _errorOfTurn = _state == AofState.On ? Stream?.Writer.Error : null;
@@ -159,7 +165,8 @@ internal sealed class NodeAof
     /// <summary>Flushes the append-only file at shutdown. Returns the reason why stopping now would lose data, or null if it is safe.</summary>
     public string? FlushAtEnd()
     {
-        // Do not cancel the rewrite that is writing the first AOF base file: the error returned here may abort the shutdown, and the node then still needs that file.
+        // Do not cancel the rewrite that is writing the first AOF base file: the error returned here may abort the shutdown, and the node then still needs that
+        // file.
         if (_state == AofState.AwaitsBase)
         {
             return "the append-only file is not written yet";
@@ -336,7 +343,8 @@ internal sealed class NodeAof
 
         if (!succeeded && kind == AofRewriteKind.Fresh)
         {
-            // The new base file could not be written, and its incremental append-only file is useless without it, so discard that file. The next attempt starts a new one.
+            // The new base file could not be written, and its incremental append-only file is useless without it, so discard that file. The next attempt starts
+            // a new one.
             _feed.Close();
             _directory.DropFresh();
             _schedule.IsScheduled = _state == AofState.AwaitsBase;

@@ -73,11 +73,16 @@ internal sealed class ReplayHost(IClock clock, ILog? log = null) : IServerContro
     public string? Shutdown(ShutdownOptions options) => Unsupported;
 
     /// <inheritdoc/>
-    /// <remarks>Fills the buffer with zeros instead of random bytes. That is safe while replaying an append-only file, because the replies are discarded, so no generated password is ever used.</remarks>
+    /// <remarks>
+    /// Fills the buffer with zeros instead of random bytes. That is safe while replaying an append-only file, because the replies are discarded, so no
+    /// generated password is ever used.
+    /// </remarks>
     public void FillRandom(Span<byte> bytes) => bytes.Clear();
 
     /// <inheritdoc/>
-    /// <remarks>Logs only warnings while an append-only file is replayed. Notices, such as the one for a flush, were already logged when the command first ran.</remarks>
+    /// <remarks>
+    /// Logs only warnings while an append-only file is replayed. Notices, such as the one for a flush, were already logged when the command first ran.
+    /// </remarks>
     public void Log(int level, string message)
     {
         if (level >= WarningLevel)

@@ -5,7 +5,10 @@ namespace AkkaKv.Persistence.Rdb.Indexes;
 /// <summary>
 /// Converts one index, as Redis's search module saves it, into the requests that create it. FT.CREATE later decides whether their options are supported.
 /// </summary>
-/// <remarks>Supports the index encoding versions 17 to 27 (RediSearch 2.0 to Redis 8), and reads a later version as 27. Every saved field is tagged with its type, so a changed layout causes an <see cref="InvalidDataException"/>.</remarks>
+/// <remarks>
+/// Supports the index encoding versions 17 to 27 (RediSearch 2.0 to Redis 8), and reads a later version as 27. Every saved field is tagged with its type, so a
+/// changed layout causes an <see cref="InvalidDataException"/>.
+/// </remarks>
 internal sealed class RedisIndexReader(ModuleFields fields)
 {
     private const int OldestVersion = 17;

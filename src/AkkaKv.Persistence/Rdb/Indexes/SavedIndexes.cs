@@ -32,7 +32,10 @@ public sealed class SavedIndexes
     internal void ReadAux(ReadOnlySpan<byte> value) =>
         Requests.AddRange(IndexPayload.Read(value) ?? throw new RdbRefusedException("definitions of search indexes that are damaged"));
 
-    /// <summary>Returns whether the module data that follow in the RDB belong to a search module. <paramref name="fields"/> is the collector to fill and pass to <see cref="ReadModule"/>, or null if the data are to be skipped.</summary>
+    /// <summary>
+    /// Returns whether the module data that follow in the RDB belong to a search module. <paramref name="fields"/> is the collector to fill and pass to
+    /// <see cref="ReadModule"/>, or null if the data are to be skipped.
+    /// </summary>
     internal bool TryBeginModule(string type, int version, out ModuleFields? fields)
     {
         fields = type is IndexesType or DictionariesType ? new ModuleFields(version) : null;

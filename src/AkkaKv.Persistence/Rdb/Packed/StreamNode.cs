@@ -25,7 +25,10 @@ internal ref struct StreamNode
         _at = Listpack.First(listpack);
     }
 
-    /// <summary>Checks that a well-formed listpack is a valid node of a Redis stream. Each entry id must be greater than <paramref name="last"/>, the id of the last non-deleted entry so far, which this method updates.</summary>
+    /// <summary>
+    /// Checks that a well-formed listpack is a valid node of a Redis stream. Each entry id must be greater than <paramref name="last"/>, the id of the last
+    /// non-deleted entry so far, which this method updates.
+    /// </summary>
     /// <remarks>Later ids need not be greater than the id of a deleted stream entry, because XSETID allows lower ids to follow it.</remarks>
     /// <returns>The number of entries that are not deleted, or -1 if the node is damaged.</returns>
     public static int Check(ReadOnlySpan<byte> listpack, RdbStreamId master, ref RdbStreamId? last) => new StreamNode(listpack).Check(master, ref last);
@@ -70,7 +73,8 @@ internal ref struct StreamNode
 
         isDeleted = (flags & DeletedFlag) != 0;
 
-        // Both parts of a stream id are stored as differences from the master entry's id. They are unsigned, so the addition must wrap around, as the subtraction did.
+        // Both parts of a stream id are stored as differences from the master entry's id. They are unsigned, so the addition must wrap around, as the
+        // subtraction did.
         id = new RdbStreamId(unchecked(master.Ms + (ulong)ms), unchecked(master.Sequence + (ulong)sequence));
         var (fields, parts) = (masterFields, masterFields + 3);
         if ((flags & SameFieldsFlag) == 0)

@@ -32,7 +32,10 @@ internal sealed record Pipeline(PipelineStage[] Stages, LoadStep[] LateLoads, Pi
 /// <summary>A property in the FT.AGGREGATE reply. If it has no name, its column holds all the names and values that <c>LOAD *</c> has read.</summary>
 internal sealed record PipelineOutput(byte[]? Name, int Column);
 
-/// <summary>A stage of an aggregation pipeline: the operations applied to each row, which has <paramref name="Width"/> columns, and the final sort or grouping that collects the rows.</summary>
+/// <summary>
+/// A stage of an aggregation pipeline: the operations applied to each row, which has <paramref name="Width"/> columns, and the final sort or grouping that
+/// collects the rows.
+/// </summary>
 internal sealed record PipelineStage(RowStep[] Steps, PipelineStageTerminator End, int Width);
 
 /// <summary>An operation on one row.</summary>

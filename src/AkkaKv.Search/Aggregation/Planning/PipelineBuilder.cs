@@ -136,7 +136,9 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         return column;
     }
 
-    /// <summary>Assigns a new row column to an FT.AGGREGATE property. A property that is redefined also gets a new column, but keeps its position in the reply.</summary>
+    /// <summary>
+    /// Assigns a new row column to an FT.AGGREGATE property. A property that is redefined also gets a new column, but keeps its position in the reply.
+    /// </summary>
     private int Define(string name) =>
         _columns[name] = _width < ColumnsMax ? _width++ : throw new SearchException($"A row has more than {ColumnsMax} properties");
 
@@ -163,7 +165,10 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         _steps.Clear();
     }
 
-    /// <summary>Sets the row width of the FT.AGGREGATE stages up to a GROUPBY. These stages share their columns, so the width is known only when the last of them is built.</summary>
+    /// <summary>
+    /// Sets the row width of the FT.AGGREGATE stages up to a GROUPBY. These stages share their columns, so the width is known only when the last of them is
+    /// built.
+    /// </summary>
     private void SettleWidth()
     {
         for (; _stagesBeforeGroups < _stages.Count; _stagesBeforeGroups++)

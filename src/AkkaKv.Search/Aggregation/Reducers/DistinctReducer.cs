@@ -100,7 +100,10 @@ internal class DistinctReducer(int column, AggregationBudget budget) : Reducer(c
         return Value.Compare(first, second);
     }
 
-    /// <summary>The sort key of one distinct value in an aggregation group. It caches the number, or the first bytes of a string, so that most comparisons need not fetch the value.</summary>
+    /// <summary>
+    /// The sort key of one distinct value in an aggregation group. It caches the number, or the first bytes of a string, so that most comparisons need not
+    /// fetch the value.
+    /// </summary>
     private readonly record struct GroupValueSortKey(int Pair, int Group, ValueKind Kind, double Lead)
     {
         public static GroupValueSortKey Of(int pair, in ReducerState state)

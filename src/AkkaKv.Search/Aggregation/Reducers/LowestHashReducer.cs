@@ -24,7 +24,8 @@ internal abstract class LowestHashReducer(int column, int size, AggregationBudge
         _samples.Add([]);
     }
 
-    // Exports each group's sampled items as partial results. An empty group yields a placeholder, so that the export can still pause during a long run of empty groups.
+    // Exports each group's sampled items as partial results. An empty group yields a placeholder, so that the export can still pause during a long run of empty
+    // groups.
     public override IEnumerable<ReducerState> Export() => Enumerable.Range(0, _samples.Count).SelectMany(group =>
         _samples[group].Select(entry => new ReducerState(group, Value.Of(entry.Hash), entry.Item)).DefaultIfEmpty(new ReducerState(group, default)));
 

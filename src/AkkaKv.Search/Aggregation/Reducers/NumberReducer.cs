@@ -14,10 +14,14 @@ internal enum NumericStatistic
     StandardDeviation,
 }
 
-/// <summary>The COUNT, SUM, AVG, MIN, MAX and STDDEV reducers of FT.AGGREGATE. A row's value is added by the same code that merges the shards' partial results. Non-numeric values are skipped.</summary>
+/// <summary>
+/// The COUNT, SUM, AVG, MIN, MAX and STDDEV reducers of FT.AGGREGATE. A row's value is added by the same code that merges the shards' partial results.
+/// Non-numeric values are skipped.
+/// </summary>
 internal sealed class NumberReducer(NumericStatistic statistic, int column, AggregationBudget budget) : Reducer(column)
 {
-    // The running totals for each result group. <c>Level</c> is the sum, minimum, maximum or mean, depending on the statistic. <c>Squares</c> is the sum of squared differences from the mean.
+    // The running totals for each result group. <c>Level</c> is the sum, minimum, maximum or mean, depending on the statistic. <c>Squares</c> is the sum of
+    // squared differences from the mean.
     private readonly ChunkList<(double Count, double Level, double Squares)> _states = new(budget);
 
     protected override bool TakesItems => statistic == NumericStatistic.StandardDeviation;

@@ -39,7 +39,10 @@ internal abstract class Reducer(int column)
 
     public abstract IEnumerable<ReducerState> Export();
 
-    /// <summary>Merges a partial aggregate from another reducer's <see cref="Export"/> into this reducer. The imported values have not been validated, and must not be referenced after the call.</summary>
+    /// <summary>
+    /// Merges a partial aggregate from another reducer's <see cref="Export"/> into this reducer. The imported values have not been validated, and must not be
+    /// referenced after the call.
+    /// </summary>
     public abstract void Import(in ReducerState state);
 
     /// <summary>Does the reducer's remaining work after the last row, in steps.</summary>
@@ -47,7 +50,9 @@ internal abstract class Reducer(int column)
 
     public abstract Value ResultOf(int group);
 
-    /// <summary>The number of bytes that the reducer reads from a row in addition to the value being aggregated. They are charged to the query's work budget.</summary>
+    /// <summary>
+    /// The number of bytes that the reducer reads from a row in addition to the value being aggregated. They are charged to the query's work budget.
+    /// </summary>
     protected virtual int BytesBeside(Value[] row) => 0;
 
     protected abstract void Add(int group, in Value value, Value[] row);

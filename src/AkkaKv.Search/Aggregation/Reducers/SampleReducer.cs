@@ -4,7 +4,10 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Reducers;
 
-/// <summary>The RANDOM_SAMPLE reducer of FT.AGGREGATE, which keeps the values with the lowest hashes. Each value is hashed together with its row's key, so its chance of being sampled is proportional to the number of rows that have it.</summary>
+/// <summary>
+/// The RANDOM_SAMPLE reducer of FT.AGGREGATE, which keeps the values with the lowest hashes. Each value is hashed together with its row's key, so its chance of
+/// being sampled is proportional to the number of rows that have it.
+/// </summary>
 internal sealed class SampleReducer(int column, int size, AggregationBudget budget) : LowestHashReducer(column, size, budget)
 {
     private readonly ValueWriter _items = new();

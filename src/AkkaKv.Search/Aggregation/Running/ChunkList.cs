@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>A list that grows by adding fixed-size chunks. It never copies its items, so no single addition stalls an aggregation query that has many groups.</summary>
+/// <summary>
+/// A list that grows by adding fixed-size chunks. It never copies its items, so no single addition stalls an aggregation query that has many groups.
+/// </summary>
 internal sealed class ChunkList<T>(AggregationBudget budget)
 {
     private const int ChunkLength = 64;

@@ -28,7 +28,9 @@ internal sealed class Grouper(GroupStageTerminator grouping, AggregationBudget b
 
     public override int Count => _groups.Count;
 
-    /// <summary>Adds a row to its group. If the row's GROUPBY properties hold lists, it is added to one group for each combination of the lists' items.</summary>
+    /// <summary>
+    /// Adds a row to its group. If the row's GROUPBY properties hold lists, it is added to one group for each combination of the lists' items.
+    /// </summary>
     public override void Add(RowExpressionContext evaluation)
     {
         for (int i = 0; i < _values.Length; i++)

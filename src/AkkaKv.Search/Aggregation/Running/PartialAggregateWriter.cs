@@ -24,7 +24,9 @@ internal sealed class PartialAggregateWriter(IBufferWriter<byte> output, ulong s
     /// <summary>The buffer into which the caller encodes the values of the partial aggregation result's next record.</summary>
     public ValueWriter Record { get; } = new();
 
-    /// <summary>Ends the record that is being written to the partial aggregation result. Returns true if the query has used up its work budget and must yield.</summary>
+    /// <summary>
+    /// Ends the record that is being written to the partial aggregation result. Returns true if the query has used up its work budget and must yield.
+    /// </summary>
     public bool EndRecord()
     {
         meter.AddBytes(4L * (Record.Pending.Length - _recordStart));

@@ -16,7 +16,8 @@ internal sealed class PipelineRun
     // The version of the record format, so that servers with different formats refuse each other's partial results.
     private const ulong PartVersion = 1;
 
-    // The amount of work to report to the query matcher to force it to yield after the current match. It is larger than the matcher's work budget between two yields.
+    // The amount of work to report to the query matcher to force it to yield after the current match. It is larger than the matcher's work budget between two
+    // yields.
     private const int StepMicroseconds = 200;
 
     private readonly Pipeline _pipeline;
@@ -41,7 +42,10 @@ internal sealed class PipelineRun
         (PartVersion << 48) | ((ulong)pipeline.Stages[0].Width << 32)
         | (pipeline.Stages[0].End is GroupStageTerminator grouping ? ((ulong)grouping.Columns.Length << 16) | ((ulong)grouping.Reducers.Length + 1) : 0);
 
-    /// <summary>Runs the aggregation pipeline's first stage on the documents that match the query. Each document is loaded as soon as it matches, so its row has the same content that the query matched.</summary>
+    /// <summary>
+    /// Runs the aggregation pipeline's first stage on the documents that match the query. Each document is loaded as soon as it matches, so its row has the
+    /// same content that the query matched.
+    /// </summary>
     public IEnumerable<WorkStep> Collect(SearchIndex index, Query query, QueryScope scope, Scorer scorer)
     {
         PipelineStage stage = _pipeline.Stages[0];
@@ -122,7 +126,9 @@ internal sealed class PipelineRun
     private RowCollector CollectorOf(PipelineStage stage) =>
         stage.End is GroupStageTerminator grouping ? new Grouper(grouping, _budget) : new RowSorter((SortStageTerminator)stage.End, stage.Width, _budget);
 
-    /// <summary>Applies a pipeline stage's per-row operations (LOAD, APPLY and FILTER) to the current row. Returns false if one of them dropped the row.</summary>
+    /// <summary>
+    /// Applies a pipeline stage's per-row operations (LOAD, APPLY and FILTER) to the current row. Returns false if one of them dropped the row.
+    /// </summary>
     private bool Process(PipelineStage stage, DocumentLoader? loader)
     {
         bool passes = Run(stage.Steps, loader);

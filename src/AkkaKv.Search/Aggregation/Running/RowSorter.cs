@@ -198,7 +198,10 @@ internal sealed class RowSorter : RowCollector
         return order;
     }
 
-    /// <summary>Compares two result rows on one sort criterion. The criteria are the SORTBY values, then the row's search rank, then its document key. Missing values come last in both ascending and descending order.</summary>
+    /// <summary>
+    /// Compares two result rows on one sort criterion. The criteria are the SORTBY values, then the row's search rank, then its document key. Missing values
+    /// come last in both ascending and descending order.
+    /// </summary>
     private int Compare(int place, in Value left, in Value right)
     {
         _budget.Meter.AddBytes(32L + Math.Min(left.Length, right.Length));

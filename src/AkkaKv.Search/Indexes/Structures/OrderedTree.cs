@@ -6,7 +6,10 @@ namespace AkkaKv.Search.Indexes.Structures;
 /// A set in native memory: a B+tree that counts its entries, so the size of any range is known in logarithmic time. It has no cursors. A reader copies
 /// some entries and later asks for those after the last one, so writes in between do no harm.
 /// </summary>
-/// <remarks>Callers define the tree's order by passing a comparer that compares the sought key with an entry. An inner node holds a copy of each child's first entry, but never of a removed entry, so an entry may safely be a pointer to its key. If memory runs out, the tree is unchanged. Removal allocates nothing.</remarks>
+/// <remarks>
+/// Callers define the tree's order by passing a comparer that compares the sought key with an entry. An inner node holds a copy of each child's first entry,
+/// but never of a removed entry, so an entry may safely be a pointer to its key. If memory runs out, the tree is unchanged. Removal allocates nothing.
+/// </remarks>
 internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
     where TEntry : unmanaged
 {
@@ -75,7 +78,10 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         return rank + EntryIndex(node, probe);
     }
 
-    /// <summary>Copies the B+tree's entries into a buffer, starting at the first that is not less than the search key, until the buffer is full or the tree ends. Returns the number copied.</summary>
+    /// <summary>
+    /// Copies the B+tree's entries into a buffer, starting at the first that is not less than the search key, until the buffer is full or the tree ends.
+    /// Returns the number copied.
+    /// </summary>
     public int Read<TProbe>(scoped TProbe probe, Span<TEntry> buffer)
         where TProbe : IComparable<TEntry>, allows ref struct => _root == null ? 0 : ReadFrom(_root, probe, buffer);
 
@@ -100,7 +106,10 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         return low;
     }
 
-    /// <summary>In an inner node of the B+tree, finds the child to descend into: the last child whose first entry is at most the search key, or the first child if there is none.</summary>
+    /// <summary>
+    /// In an inner node of the B+tree, finds the child to descend into: the last child whose first entry is at most the search key, or the first child if there
+    /// is none.
+    /// </summary>
     private static int BranchIndex<TProbe>(TreeNode* node, scoped TProbe probe)
         where TProbe : IComparable<TEntry>, allows ref struct
     {
@@ -135,7 +144,10 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         return count;
     }
 
-    /// <summary>Inserts an entry into the subtree of a B+tree node that is not full. Full children are split on the way down, so the tree stays consistent if an allocation fails.</summary>
+    /// <summary>
+    /// Inserts an entry into the subtree of a B+tree node that is not full. Full children are split on the way down, so the tree stays consistent if an
+    /// allocation fails.
+    /// </summary>
     private bool AddTo<TProbe>(TreeNode* node, TEntry entry, scoped TProbe probe)
         where TProbe : IComparable<TEntry>, allows ref struct
     {
@@ -155,7 +167,8 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         TreeNode* child = Branches(node)[index].Node;
         if (child->IsFull)
         {
-            // When inserting near the end of a full B+tree node, split it at 7/8. Ids and timestamps mostly ascend, so splitting in the middle would leave nodes permanently half empty.
+            // When inserting near the end of a full B+tree node, split it at 7/8. Ids and timestamps mostly ascend, so splitting in the middle would leave
+            // nodes permanently half empty.
             int late = child->Count * 7 / 8;
             Split(node, index, probe.CompareTo(FirstOf(child, late)) > 0 ? late : child->Count / 2);
             index = BranchIndex(node, probe);

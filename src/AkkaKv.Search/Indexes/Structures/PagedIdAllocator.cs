@@ -2,14 +2,18 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Search.Indexes.Structures;
 
-/// <summary>A paged table that maps integer ids to memory addresses. It always allocates the lowest free id, so that ids stay dense as they are freed and reused, and it frees a page when none of its ids is in use.</summary>
+/// <summary>
+/// A paged table that maps integer ids to memory addresses. It always allocates the lowest free id, so that ids stay dense as they are freed and reused, and it
+/// frees a page when none of its ids is in use.
+/// </summary>
 internal sealed unsafe class PagedIdAllocator(NativeHeap heap)
 {
     private const int PageShift = 9;
     private const int PageLength = 1 << PageShift;
     private const int PagesMax = 1 << (30 - PageShift);
 
-    // The page directory of the id table: each page's address, followed by each page's count of used ids. It takes only 20 KB per million ids, so it can simply be copied when it grows.
+    // The page directory of the id table: each page's address, followed by each page's count of used ids. It takes only 20 KB per million ids, so it can simply
+    // be copied when it grows.
     private nint* _pages;
     private byte _directoryClass;
     private int _capacity;

@@ -12,7 +12,10 @@ internal enum ConditionCost
     Vector,
 }
 
-/// <summary>An executable part of a search query. It lists candidate documents, and tests whether a document matches by reading the document's indexed data. Methods called after <see cref="Test"/> apply to the document just tested, and may be called only if it matched.</summary>
+/// <summary>
+/// An executable part of a search query. It lists candidate documents, and tests whether a document matches by reading the document's indexed data. Methods
+/// called after <see cref="Test"/> apply to the document just tested, and may be called only if it matched.
+/// </summary>
 internal abstract class Condition(MatchContext context, double weight)
 {
     /// <summary>
@@ -49,7 +52,10 @@ internal abstract class Condition(MatchContext context, double weight)
 
     public abstract bool Test();
 
-    /// <summary>Finds the documents that may match this condition (<see cref="Candidates"/>). It may give up once there are more than <paramref name="limit"/>, because the caller then has a cheaper source of candidates.</summary>
+    /// <summary>
+    /// Finds the documents that may match this condition (<see cref="Candidates"/>). It may give up once there are more than <paramref name="limit"/>, because
+    /// the caller then has a cheaper source of candidates.
+    /// </summary>
     public virtual IEnumerable<WorkStep> Plan(long limit) => [];
 
     public virtual double Score() => 0;

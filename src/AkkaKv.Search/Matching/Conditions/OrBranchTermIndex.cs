@@ -2,7 +2,10 @@ using AkkaKv.Search.Indexes;
 
 namespace AkkaKv.Search.Matching.Conditions;
 
-/// <summary>An index from terms to the branches of a long OR query, used to find the few branches that a document could match. Without it, a query for thousands of ids would test every candidate document against every branch.</summary>
+/// <summary>
+/// An index from terms to the branches of a long OR query, used to find the few branches that a document could match. Without it, a query for thousands of ids
+/// would test every candidate document against every branch.
+/// </summary>
 internal sealed class OrBranchTermIndex
 {
     /// <summary>The minimum number of OR alternatives worth indexing; fewer are tested one by one.</summary>

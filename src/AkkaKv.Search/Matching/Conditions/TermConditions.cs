@@ -167,7 +167,8 @@ internal sealed class WordPatternCondition(MatchContext context, WordNode node)
             _scores.Add(Context.ScoreOfWord(1, Context.Scoring.RarityOf(TermOccurrence.TermOf(occurrences[0])), occurrences));
         }
 
-        // Sort the terms' scores before summing them. Servers store terms in different orders, and the order would change the last digit of the floating-point sum.
+        // Sort the terms' scores before summing them. Servers store terms in different orders, and the order would change the last digit of the floating-point
+        // sum.
         Context.Spend(8L * _scores.Count);
         _scores.Sort();
         double sum = 0;
@@ -214,7 +215,10 @@ internal sealed class WordPatternCondition(MatchContext context, WordNode node)
     }
 }
 
-/// <summary>A query condition that matches tags against a pattern. Matches are scored like those of the match-all query <c>*</c>: tags are often unique, so scoring by rarity would make the shards exchange statistics for every matching tag.</summary>
+/// <summary>
+/// A query condition that matches tags against a pattern. Matches are scored like those of the match-all query <c>*</c>: tags are often unique, so scoring by
+/// rarity would make the shards exchange statistics for every matching tag.
+/// </summary>
 internal sealed class TagPatternCondition(MatchContext context, TagField field, TermPattern pattern)
     : PatternCondition(context, weight: 1, new TermExpansion(TermKind.Tag, field.Number, pattern))
 {

@@ -105,7 +105,10 @@ internal sealed class VectorRangeCondition(MatchContext context, VectorRangeNode
     }
 }
 
-/// <summary>The query condition for INKEYS. Its set of documents is built only during query planning, so the condition must be a direct operand of the query's outermost AND.</summary>
+/// <summary>
+/// The query condition for INKEYS. Its set of documents is built only during query planning, so the condition must be a direct operand of the query's outermost
+/// AND.
+/// </summary>
 internal sealed class KeysCondition(MatchContext context, KeysNode node) : Condition(context, weight: 0)
 {
     private DocumentSet _documents = new();

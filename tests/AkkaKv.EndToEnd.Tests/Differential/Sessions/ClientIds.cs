@@ -22,7 +22,9 @@ internal sealed class ClientIds
         }
     }
 
-    /// <summary>Returns the request with the placeholders <c>@0</c>, <c>@1</c> and so on replaced by the client ids that this server gave to those test clients.</summary>
+    /// <summary>
+    /// Returns the request with the placeholders <c>@0</c>, <c>@1</c> and so on replaced by the client ids that this server gave to those test clients.
+    /// </summary>
     public Request Fill(Request request) =>
         request.Name != "CLIENT" ? request : new Request([.. request.Arguments.Select(argument => argument is [(byte)'@', var digit]
         ? Encoding.ASCII.GetBytes(_latest.GetValueOrDefault(digit - '0', Unknown).ToString(CultureInfo.InvariantCulture))

@@ -75,7 +75,8 @@ internal sealed class DataScenarios(ArgumentPool pool, SessionOptions options)
             yield return Of(pool.Pick($"GET {Counter(tag)}", $"GET {Counter(tag)}", $"INCR {Counter()}", $"INCR {Counter(tag)}", "UNWATCH", "SELECT 1"));
         }
 
-        // The router learns a script when its EVAL is queued in a transaction, and loads it into a shard when its EVALSHA is queued. Requests of other test scenarios must not come between those two.
+        // The router learns a script when its EVAL is queued in a transaction, and loads it into a shard when its EVALSHA is queued. Requests of other test
+        // scenarios must not come between those two.
         string script = $"return(redis.call('incrby',KEYS[1],{pool.Random.Next(1_000_000)}))";
         bool isLoaded = pool.Chance(30);
         if (isLoaded)
@@ -123,7 +124,10 @@ internal sealed class DataScenarios(ArgumentPool pool, SessionOptions options)
         }
     }
 
-    /// <summary>Generates a scenario in which a client either blocks or unblocks another client. In runs where masters change, only one client ever blocks, because the order of blocked clients is not preserved then.</summary>
+    /// <summary>
+    /// Generates a scenario in which a client either blocks or unblocks another client. In runs where masters change, only one client ever blocks, because the
+    /// order of blocked clients is not preserved then.
+    /// </summary>
     public IEnumerable<SessionStep> Blocking(int client)
     {
         string tag = Tag();
@@ -174,7 +178,10 @@ internal sealed class DataScenarios(ArgumentPool pool, SessionOptions options)
             [.. request.Arguments.Select((argument, position) => keys.Contains(position) ? [.. ArgumentPool.Bytes(tag), .. argument] : argument)]);
     }
 
-    /// <summary>Whether the request sets an absolute expiry time. The scenarios avoid those, because a key whose expiry is already past stays until the server happens to remove it in the background.</summary>
+    /// <summary>
+    /// Whether the request sets an absolute expiry time. The scenarios avoid those, because a key whose expiry is already past stays until the server happens
+    /// to remove it in the background.
+    /// </summary>
     private static bool SetsTimeOfDay(Request request) =>
         request.Name is "SET" or "GETEX" && request.Arguments.Any(word => Encoding.Latin1.GetString(word).ToUpperInvariant() is "EXAT" or "PXAT");
 

@@ -54,13 +54,19 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     /// <summary>Whether WATCH was ever sent.</summary>
     public bool HasWatched { get; private set; }
 
-    /// <summary>Whether the router is allowed to close this client's connection on a failover. That is so if the client uses client-side caching but cannot be told to drop its cache, or if its current user may lack the permission to restore its subscriptions.</summary>
+    /// <summary>
+    /// Whether the router is allowed to close this client's connection on a failover. That is so if the client uses client-side caching but cannot be told to
+    /// drop its cache, or if its current user may lack the permission to restore its subscriptions.
+    /// </summary>
     public bool EndsWithMaster { get; private set; }
 
     public static bool MayBlock(Request request) =>
         Blocking.Contains(request.Name) || (request.Name == "XREAD" && Has(request, "BLOCK"));
 
-    /// <summary>Whether the router replied with ERR where Redis replied with NOPERM. That difference is allowed for a request on several hash slots that is also invalid for another reason.</summary>
+    /// <summary>
+    /// Whether the router replied with ERR where Redis replied with NOPERM. That difference is allowed for a request on several hash slots that is also invalid
+    /// for another reason.
+    /// </summary>
     public static bool IsOtherError(Request request, RespFrame expected, RespFrame actual) => expected.Text.StartsWith("-NOPERM", StringComparison.Ordinal)
         && actual.Text.StartsWith("-ERR ", StringComparison.Ordinal) && SlotsOf(request).Length > 1;
 
@@ -133,7 +139,8 @@ internal sealed class DocumentedDifferences(SessionOptions options)
 
     private bool IsIncomparable(Request request, CommandRow row) => row switch
     {
-        // If a transaction triggers a pub/sub or invalidation message for its own client, Redis 7.0 writes that message into the middle of EXEC's reply, so the replies cannot be compared.
+        // If a transaction triggers a pub/sub or invalidation message for its own client, Redis 7.0 writes that message into the middle of EXEC's reply, so the
+        // replies cannot be compared.
         _ when IsInTransaction && (_hasSubscribed || (IsRedirectTarget && _isResp3)) && !options.HasNewerCommands
             && row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript) => true,
 
@@ -144,7 +151,8 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         { FullName: "acl|setuser" } => _hasSubscribed,
         { Name: "pfmerge" } => request.Arguments.Length == 2,
 
-        // With shards, one SCAN call visits only one shard, so single calls are not compared with Redis. A complete scan is compared at the end of the session instead.
+        // With shards, one SCAN call visits only one shard, so single calls are not compared with Redis. A complete scan is compared at the end of the session
+        // instead.
         { FullName: "scan" } => options.HasShards,
         _ => options.Disturbance != ClusterDisturbance.None && AboutStorage.Contains(request.Name),
     };

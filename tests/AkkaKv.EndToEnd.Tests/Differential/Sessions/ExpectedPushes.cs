@@ -16,7 +16,10 @@ internal sealed class ExpectedPushes(SessionOptions options)
     private readonly Dictionary<string, int> _allowed = [];
     private readonly HashSet<string> _due = [];
 
-    /// <summary>The keys invalidated since the router last sent an unprompted invalidation of the client's whole cache. Keys that the client read before that flush need no further invalidation.</summary>
+    /// <summary>
+    /// The keys invalidated since the router last sent an unprompted invalidation of the client's whole cache. Keys that the client read before that flush need
+    /// no further invalidation.
+    /// </summary>
     private HashSet<string>? _invalidatedSinceFlush;
 
     /// <summary>An expected push that the router has not sent yet; null if none is missing.</summary>

@@ -6,7 +6,10 @@ namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 /// <param name="IsDocumented">Whether docs/compatibility.md allows the difference. The session still ends, because the data may differ from then on.</param>
 internal sealed record SessionDifference(string Kind, string Text, bool IsDocumented = false);
 
-/// <summary>One test client, connected to both a standalone reference server and the router. It records what the reference server sends, and expects the same from the router.</summary>
+/// <summary>
+/// One test client, connected to both a standalone reference server and the router. It records what the reference server sends, and expects the same from the
+/// router.
+/// </summary>
 internal sealed class SessionClient(int number, SessionSide single, SessionSide router, SessionOptions options) : IDisposable
 {
     private readonly Queue<(Request? Request, RequestTreatment Treatment, RespFrame Reply)> _replies = [];

@@ -25,7 +25,9 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
     /// <summary>The session steps that were executed, up to the first difference between the router and the reference server.</summary>
     public List<SessionStep> Played { get; } = [];
 
-    /// <summary>Runs the session's steps against the standalone server and the router, and returns the first difference between them; null if there is none.</summary>
+    /// <summary>
+    /// Runs the session's steps against the standalone server and the router, and returns the first difference between them; null if there is none.
+    /// </summary>
     public SessionDifference? Play(IEnumerable<SessionStep> steps)
     {
         if ((_single.Clear() ?? _router.Clear()) is { } failure)
@@ -60,7 +62,8 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
         {
             _clients[number] = client = new SessionClient(number, _single, _router, options);
 
-            // Do one round trip first. After it, the standalone server reads from the new client's connection as promptly as from the test's control connection.
+            // Do one round trip first. After it, the standalone server reads from the new client's connection as promptly as from the test's control
+            // connection.
             client.AtSingle.Ask([Request.Of("PING")]);
         }
 
@@ -106,12 +109,15 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
         return closed.Length > 0 || (client.IsBlocked && !wasBlocked) ? AwaitSameObservedState() : null;
     }
 
-    /// <summary>Runs a pipeline on the standalone reference server, one request at a time, and returns the requests that must then be sent to the router.</summary>
+    /// <summary>
+    /// Runs a pipeline on the standalone reference server, one request at a time, and returns the requests that must then be sent to the router.
+    /// </summary>
     private List<Request> PlayAtSingle(SessionClient client, List<Request> drawn)
     {
         List<Request> sent = [];
 
-        // Substitute the client ids into all requests before running any. The router gets the pipeline at once, so a request cannot use an id that the same pipeline returns.
+        // Substitute the client ids into all requests before running any. The router gets the pipeline at once, so a request cannot use an id that the same
+        // pipeline returns.
         foreach ((Request request, Request filled) in drawn.Select(request => (request, _single.Ids.Fill(request))).ToList())
         {
             RequestTreatment treatment = client.Rules.Judge(request);
@@ -149,7 +155,8 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
 
             if (options.HasShards && reply?.Text.StartsWith("-NOPERM", StringComparison.Ordinal) == true && request.Name is "MGET" or "EXISTS" or "TOUCH")
             {
-                // Allow extra cache invalidations after a multi-key read is refused with NOPERM: the shards whose keys the user may read have still started tracking those keys.
+                // Allow extra cache invalidations after a multi-key read is refused with NOPERM: the shards whose keys the user may read have still started
+                // tracking those keys.
                 _clients.Values.ToList().ForEach(other => Array.ForEach(request.Arguments, other.Pushes.Allow));
             }
         }

@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>One of the two servers whose replies a differential test compares, with an extra connection that the test uses to prepare and inspect that server.</summary>
+/// <summary>
+/// One of the two servers whose replies a differential test compares, with an extra connection that the test uses to prepare and inspect that server.
+/// </summary>
 internal sealed class SessionSide(ISessionServer server, SessionOptions options) : IDisposable
 {
     private const int DatabasesUsed = 4;
@@ -26,7 +28,10 @@ internal sealed class SessionSide(ISessionServer server, SessionOptions options)
 
     public SessionConnection Observer { get; } = new(server);
 
-    /// <summary>Resets the settings, users, data, scripts and functions that earlier test sessions left on the server. Returns a description of the first failure, or null.</summary>
+    /// <summary>
+    /// Resets the settings, users, data, scripts and functions that earlier test sessions left on the server. Returns a description of the first failure, or
+    /// null.
+    /// </summary>
     public string? Clear()
     {
         Ask([.. (options.Password is { } password ? [password] : LoginScenarios.DefaultPasswords).Select(known => $"AUTH {known}")]);
@@ -47,7 +52,10 @@ internal sealed class SessionSide(ISessionServer server, SessionOptions options)
         Ask("PING");
     }
 
-    /// <summary>Summarises the server's clients, subscriptions and keys. The test uses this to tell when the server has noticed a closed connection or a blocked client, since neither produces a reply.</summary>
+    /// <summary>
+    /// Summarises the server's clients, subscriptions and keys. The test uses this to tell when the server has noticed a closed connection or a blocked client,
+    /// since neither produces a reply.
+    /// </summary>
     public string ObservedState()
     {
         List<RespFrame> replies = Ask(

@@ -16,11 +16,15 @@ internal enum ConnectionEnding
 }
 
 /// <summary>A group of requests in a generated test session. When a failing session is minimised, the group is kept or dropped as a whole.</summary>
-/// <param name="Requests">The requests to send. In a CLIENT command, the placeholder <c>@2</c> stands for the current client id of test client number 2.</param>
+/// <param name="Requests">
+/// The requests to send. In a CLIENT command, the placeholder <c>@2</c> stands for the current client id of test client number 2.
+/// </param>
 /// <param name="Ending">What the client does with its connection after the requests.</param>
 internal sealed record SessionStep(IReadOnlyList<Request> Requests, ConnectionEnding Ending = ConnectionEnding.None)
 {
-    /// <summary>The number of the pipeline in which these requests are sent. The test sends the next pipeline only when all effects of this one are complete.</summary>
+    /// <summary>
+    /// The number of the pipeline in which these requests are sent. The test sends the next pipeline only when all effects of this one are complete.
+    /// </summary>
     public int Turn { get; init; }
 
     /// <summary>The number of the client that sends the step's requests. It connects if it has no connection.</summary>

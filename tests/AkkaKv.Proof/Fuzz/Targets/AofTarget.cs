@@ -112,7 +112,10 @@ internal sealed class AofTarget : IFuzzTarget
         }
     }
 
-    /// <summary>Replays the input as an append-only file. Returns the length of its valid prefix and the number of keys loaded, or null if the file is rejected as corrupt.</summary>
+    /// <summary>
+    /// Replays the input as an append-only file. Returns the length of its valid prefix and the number of keys loaded, or null if the file is rejected as
+    /// corrupt.
+    /// </summary>
     private (long End, long Keys)? Replay(ReadOnlySpan<byte> input)
     {
         _file.SetLength(0);

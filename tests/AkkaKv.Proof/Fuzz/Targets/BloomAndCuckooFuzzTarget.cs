@@ -141,7 +141,9 @@ internal sealed class BloomAndCuckooFuzzTarget : IFuzzTarget
         }
     }
 
-    /// <summary>Creates a Bloom or cuckoo filter with the fuzz input as its header, then overwrites the filter's last byte. Returns false if the header is rejected.</summary>
+    /// <summary>
+    /// Creates a Bloom or cuckoo filter with the fuzz input as its header, then overwrites the filter's last byte. Returns false if the header is rejected.
+    /// </summary>
     private bool TryCreate(byte[] input)
     {
         if (BloomAccess.Measure(input) is > 0 and <= BytesMax and var bits)

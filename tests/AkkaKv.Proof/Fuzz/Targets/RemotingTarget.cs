@@ -37,7 +37,8 @@ internal sealed class RemotingTarget : IFuzzTarget
         int layout = random.Next(WireMessages.Layouts.Count + 1);
         if (layout == WireMessages.Layouts.Count)
         {
-            // Build the two length-prefixed handshake frames: the first has the addresses of both nodes, and the second stands for the proof that the sender knows the cluster's secret.
+            // Build the two length-prefixed handshake frames: the first has the addresses of both nodes, and the second stands for the proof that the sender
+            // knows the cluster's secret.
             byte[] hello = NodeHandshake.EncodeHello(
                 $"tcp://fuzz@127.0.0.1:{random.Next(10)}", $"tcp://fuzz@127.0.0.1:{(random.Next(2) == 0 ? _port : 1)}", new byte[32]);
             if (random.Next(2) == 0)

@@ -3,7 +3,10 @@ using AkkaKv.Commands.Handlers.VectorSets.Filtering;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes VSIM filter expressions. The input is a filter, a line feed and an element's attributes. A filter must either be rejected with a valid error position, or never be true at the same time as its negation.</summary>
+/// <summary>
+/// Fuzzes VSIM filter expressions. The input is a filter, a line feed and an element's attributes. A filter must either be rejected with a valid error
+/// position, or never be true at the same time as its negation.
+/// </summary>
 internal sealed class VectorFilterTarget : IFuzzTarget
 {
     public const string TargetName = "vectorfilter";

@@ -5,7 +5,10 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzes RESTORE payloads of vector sets. A payload must either be rejected without side effects, or produce a set that can be searched, changed and emptied. After every change, a dump of that set must be restorable.</summary>
+/// <summary>
+/// Fuzzes RESTORE payloads of vector sets. A payload must either be rejected without side effects, or produce a set that can be searched, changed and emptied.
+/// After every change, a dump of that set must be restorable.
+/// </summary>
 internal sealed class VectorSetTarget : IFuzzTarget
 {
     public const string TargetName = "vectorset";

@@ -6,7 +6,9 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>Fuzzing support: the serializer and manifest of every message type that another process may send, and an actor system with all serializers registered.</summary>
+/// <summary>
+/// Fuzzing support: the serializer and manifest of every message type that another process may send, and an actor system with all serializers registered.
+/// </summary>
 internal static class WireMessages
 {
     /// <summary>The Akka serializer id of Hyperion, which serializes the administrative messages.</summary>

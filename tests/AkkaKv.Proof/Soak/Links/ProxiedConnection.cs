@@ -64,7 +64,8 @@ internal sealed class ProxiedConnection(NetworkLinkFaults rules, Socket near, So
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // One of the two processes died, or the connection broke. Reset the other end only once the injected network faults let traffic through, since it could not notice earlier.
+            // One of the two processes died, or the connection broke. Reset the other end only once the injected network faults let traffic through, since it
+            // could not notice earlier.
             await PassAsync(isOutward);
             Break();
         }

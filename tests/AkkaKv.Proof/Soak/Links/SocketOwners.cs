@@ -23,7 +23,9 @@ internal sealed class SocketOwners(Func<IEnumerable<NodeProcess>> nodes)
 
     /// <summary>The name of the process that has the socket with this local port.</summary>
     /// <param name="port">The socket's local port, which other processes may have used earlier.</param>
-    /// <param name="sinceTimestamp">A <c>Stopwatch</c> timestamp at which the process already had the port. The cached socket owners are looked up again unless they are newer.</param>
+    /// <param name="sinceTimestamp">
+    /// A <c>Stopwatch</c> timestamp at which the process already had the port. The cached socket owners are looked up again unless they are newer.
+    /// </param>
     public string Find(int port, long sinceTimestamp)
     {
         lock (_gate)

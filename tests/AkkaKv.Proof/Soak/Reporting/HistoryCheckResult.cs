@@ -9,7 +9,9 @@ namespace AkkaKv.Proof.Soak.Reporting;
 /// <param name="Lost">The number of acknowledged additions that were lost during a failover.</param>
 /// <param name="Safe">Additions that all replicas had when they were acknowledged; none of them may be lost.</param>
 /// <param name="Stretches">The number of history segments (between failovers) that were checked for linearizability.</param>
-/// <param name="Undecided">The number of history segments (between failovers) whose linearizability check was abandoned because it reached the search limit.</param>
+/// <param name="Undecided">
+/// The number of history segments (between failovers) whose linearizability check was abandoned because it reached the search limit.
+/// </param>
 /// <param name="Violations">The violations that the history checks found.</param>
 internal sealed record HistoryCheckResult(int Acknowledged, int Lost, int Safe, int Stretches, int Undecided, IReadOnlyList<Violation> Violations)
 {

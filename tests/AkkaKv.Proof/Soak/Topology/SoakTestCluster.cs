@@ -78,7 +78,9 @@ internal sealed class SoakTestCluster : IDisposable
     /// <summary>The fault state of the links between the processes.</summary>
     public NetworkLinkFaults Links { get; }
 
-    /// <summary>The number to add to a process's own port to get the port that clients connect to, which is a proxy's if network faults are simulated.</summary>
+    /// <summary>
+    /// The number to add to a process's own port to get the port that clients connect to, which is a proxy's if network faults are simulated.
+    /// </summary>
     public int ClientOffset { get; }
 
     public IEnumerable<NodeProcess> DataNodes => Nodes.Where(node => node.IsData);
@@ -135,7 +137,9 @@ internal sealed class SoakTestCluster : IDisposable
         }
     }
 
-    /// <summary>Returns the settings that make a process announce its proxies' ports instead of its own, and connect to its peers through their proxies.</summary>
+    /// <summary>
+    /// Returns the settings that make a process announce its proxies' ports instead of its own, and connect to its peers through their proxies.
+    /// </summary>
     private static string Announcements(PlannedProcess process, LocalPlan plan, PlannedProcess master, bool isAsynchronous)
     {
         string sentinels = string.Join(

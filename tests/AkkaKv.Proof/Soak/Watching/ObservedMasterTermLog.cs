@@ -16,7 +16,10 @@ internal sealed record ObservedMasterTerm(string Master, string History, long Fr
 /// <param name="nodes">The number of data nodes. A sample is stable only if all of them have caught up.</param>
 internal sealed class ObservedMasterTermLog(int nodes)
 {
-    /// <summary>A failover window starts this many microseconds before the old master was last seen with all replicas caught up, because writes acknowledged that late may not have reached the replicas.</summary>
+    /// <summary>
+    /// A failover window starts this many microseconds before the old master was last seen with all replicas caught up, because writes acknowledged that late
+    /// may not have reached the replicas.
+    /// </summary>
     public const long SlackUs = 1_000_000;
 
     private readonly List<ObservedMasterTerm> _reigns = [];

@@ -163,7 +163,9 @@ public sealed class ArchiveReadingTests(ITestOutputHelper output) : ArchiveTest(
         AssertTidy();
     }
 
-    /// <summary>Copies the fixture of a version 1 backup archive onto the simulated disk. Users have archives in this format, so the fixture must never be regenerated.</summary>
+    /// <summary>
+    /// Copies the fixture of a version 1 backup archive onto the simulated disk. Users have archives in this format, so the fixture must never be regenerated.
+    /// </summary>
     private void LoadVersion1()
     {
         var folder = Path.Combine(AppContext.BaseDirectory, "Backups", "Archives", "Version1");

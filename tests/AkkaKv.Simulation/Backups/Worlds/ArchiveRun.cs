@@ -129,7 +129,8 @@ internal abstract class ArchiveRun(ClusterSimulation source, BackupPlan plan, Da
             throw new InvariantViolation("point in time", $"{what} does not say that writes are missing");
         }
 
-        // A FLUSHALL or FLUSHDB is timestamped by its master's clock. If a clock has jumped, a restore that stops before the flush is only known to be complete up to the preceding restore point.
+        // A FLUSHALL or FLUSHDB is timestamped by its master's clock. If a clock has jumped, a restore that stops before the flush is only known to be complete
+        // up to the preceding restore point.
         var completeUntilMs = Warns("were moving") ? 0 : report.EndsBeforeFlush && Source.Counts.ContainsKey("date-jump")
             ? FindPointBefore(report.TimeMs.Value)
             : timeMs;

@@ -37,7 +37,10 @@ internal sealed class BackupFollowRun(ClusterSimulation source, BackupPlan plan,
         NoteProgress();
     }
 
-    /// <summary>Without a retention period, <c>backup follow</c> keeps running while the test restores from the archive. With one it is stopped first, because it would expire the restore points that the test needs.</summary>
+    /// <summary>
+    /// Without a retention period, <c>backup follow</c> keeps running while the test restores from the archive. With one it is stopped first, because it would
+    /// expire the restore points that the test needs.
+    /// </summary>
     protected override void StoreFinalData()
     {
         Recover();

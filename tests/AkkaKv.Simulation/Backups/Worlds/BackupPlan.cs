@@ -12,7 +12,9 @@ internal sealed record BackupPlan
 
     private const double Share = 0.2;
 
-    /// <summary>A constant that gives the backup plan its own random number sequence, so that drawing a plan does not affect simulations that run no backup tool.</summary>
+    /// <summary>
+    /// A constant that gives the backup plan its own random number sequence, so that drawing a plan does not affect simulations that run no backup tool.
+    /// </summary>
     private const ulong Stream = 0xBAC0_0000_0000_0000;
 
     public required string Job { get; init; }

@@ -37,7 +37,10 @@ internal abstract class BackupToolRun
 
     protected LedgerWorkload Ledger { get; }
 
-    /// <summary>Whether a fault has given a node of the source cluster the data directory of another cluster. A backup tool that connected to that node would back up the wrong cluster.</summary>
+    /// <summary>
+    /// Whether a fault has given a node of the source cluster the data directory of another cluster. A backup tool that connected to that node would back up
+    /// the wrong cluster.
+    /// </summary>
     private bool HasForeignNode => Source.Counts.ContainsKey("foreign-directory");
 
     /// <summary>Randomly chooses the backup or copy job that runs during a simulation; null if the seed gives it none.</summary>

@@ -67,7 +67,10 @@ internal sealed class CopyRun(ClusterSimulation source, BackupPlan plan, DataLos
         }
     }
 
-    /// <summary>Whether a failure of the copy job is acceptable in this simulation. The job may ask for --replace if either cluster may have lost data, or if a cutover was interrupted while taking the target out of import mode.</summary>
+    /// <summary>
+    /// Whether a failure of the copy job is acceptable in this simulation. The job may ask for --replace if either cluster may have lost data, or if a cutover
+    /// was interrupted while taking the target out of import mode.
+    /// </summary>
     protected override bool IsExpected(BackupException failure, long startedAtMs)
     {
         return failure.IsTransient
@@ -110,7 +113,10 @@ internal sealed class CopyRun(ClusterSimulation source, BackupPlan plan, DataLos
         }
     }
 
-    /// <summary>Promotes the copy's target cluster, whether or not the copy job is still running. Since --force is not used, the target must then have all data that the job has reported as copied.</summary>
+    /// <summary>
+    /// Promotes the copy's target cluster, whether or not the copy job is still running. Since --force is not used, the target must then have all data that the
+    /// job has reported as copied.
+    /// </summary>
     private void Promote()
     {
         var (startedAtMs, reportedMs) = (Source.Queue.NowMs, _progress.CompleteUntilMs!.Value);

@@ -18,7 +18,10 @@ internal sealed class FlushAndSwapClient(ClusterSimulation source, SimulationRan
 
     private string Value => $"{random.Between(0, 1_000_000)}";
 
-    /// <summary>Wait for the reply to SELECT before sending the next command. If SELECT had been refused, a FLUSHDB would delete other clients' keys in the default database.</summary>
+    /// <summary>
+    /// Wait for the reply to SELECT before sending the next command. If SELECT had been refused, a FLUSHDB would delete other clients' keys in the default
+    /// database.
+    /// </summary>
     public void Start() => source.Queue.AfterMs(random.Between(0, 150), () => _link.Call(["SELECT", Database], TimeoutMs, reply =>
     {
         if (IsStopped)

@@ -70,7 +70,10 @@ internal sealed class LedgerWorkload(ClusterSimulation source, SimulationRandom 
 
     private static string[] Select(int list) => ["SELECT", list % 3 == 0 ? "1" : "0"];
 
-    /// <summary>Appends the next unique number to a list, usually immediately after the previous reply. Only writes in such quick succession can land between a backup's checkpoints of two shards.</summary>
+    /// <summary>
+    /// Appends the next unique number to a list, usually immediately after the previous reply. Only writes in such quick succession can land between a backup's
+    /// checkpoints of two shards.
+    /// </summary>
     private void Append(ClientLink link) => source.Queue.AfterMs(!IsPaused && random.Chance(0.8) ? 0 : random.Between(1, 400), () =>
     {
         if (IsPaused)

@@ -45,14 +45,18 @@ internal sealed class KeyGroup : ICheckedKeys
     /// <summary>Checks the answers to a pipeline.</summary>
     public void Check(IEnumerable<RequestResult> answers)
     {
-        // Check the requests with an unknown outcome first. After a failover the router retries a read at the new master, so the read may see a later write of the same pipeline whose reply was lost.
+        // Check the requests with an unknown outcome first. After a failover the router retries a read at the new master, so the read may see a later write of
+        // the same pipeline whose reply was lost.
         foreach (var answer in answers.OrderBy(answer => answer.Outcome != RequestOutcome.Unknown))
         {
             CheckPart(answer, answer.Request, answer.Reply);
         }
     }
 
-    /// <summary>Checks the part of a request that concerns this key group against the reference engine. <paramref name="expected"/> is the reply to that part; null if the server's reply reveals nothing about it.</summary>
+    /// <summary>
+    /// Checks the part of a request that concerns this key group against the reference engine. <paramref name="expected"/> is the reply to that part; null if
+    /// the server's reply reveals nothing about it.
+    /// </summary>
     public void CheckPart(RequestResult answer, Request part, RespValue? expected)
     {
         if (IsUnchecked || (answer.Outcome != RequestOutcome.Executed && !part.IsWrite))

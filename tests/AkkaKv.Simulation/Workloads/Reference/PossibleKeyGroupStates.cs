@@ -44,7 +44,10 @@ internal sealed class PossibleKeyGroupStates(ReferenceKeys keys, WorkloadTarget 
     /// <summary>Lists the replies to a request that would have been correct in at least one of the states that the keys may be in.</summary>
     public IEnumerable<RespValue> RepliesTo(HistoryStep step) => Reachable(step.MayGoBack, mayEvict: true).Select(state => keys.Run(state, step.Request).Reply);
 
-    /// <summary>The states that the group of keys can reach without a further request, for example through an eviction or the late effect of a request whose outcome is unknown.</summary>
+    /// <summary>
+    /// The states that the group of keys can reach without a further request, for example through an eviction or the late effect of a request whose outcome is
+    /// unknown.
+    /// </summary>
     public List<KeyGroupState> Reachable(bool mayGoBack, bool mayEvict)
     {
         List<KeyGroupState> states = [.. mayGoBack ? _past : _current];

@@ -2,7 +2,10 @@ using static AkkaKv.Simulation.Workloads.Request;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>Generates the write commands of the simulated clients that send one request at a time. Most of the commands are not idempotent, so a duplicate execution shows in the data.</summary>
+/// <summary>
+/// Generates the write commands of the simulated clients that send one request at a time. Most of the commands are not idempotent, so a duplicate execution
+/// shows in the data.
+/// </summary>
 internal static class CoreWritePatterns
 {
     private const string FillStream = """

@@ -3,7 +3,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>Subscribes through a router to the keyspace events of keys that are written only once. Events may be missed, but an event that no client caused fails the simulation.</summary>
+/// <summary>
+/// Subscribes through a router to the keyspace events of keys that are written only once. Events may be missed, but an event that no client caused fails the
+/// simulation.
+/// </summary>
 internal sealed class EventSubscriber(WorkloadContext context, SimulationRandom random)
 {
     private readonly string _channelPrefix = $"__keyspace@{context.Options.Database}__:";

@@ -3,10 +3,16 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>A simulated client that retries each message with XADD IDMP until it is acknowledged, and later resends some anyway. The stream must contain each message exactly once, under the entry id that every reply gave.</summary>
+/// <summary>
+/// A simulated client that retries each message with XADD IDMP until it is acknowledged, and later resends some anyway. The stream must contain each message
+/// exactly once, under the entry id that every reply gave.
+/// </summary>
 internal sealed class IdempotentProducer(WorkloadContext context, SimulationRandom random) : ICheckedKeys
 {
-    /// <summary>The number of messages sent under one producer name. It is below the default <c>stream-idmp-maxsize</c>, so the stream never has to evict an idempotency id.</summary>
+    /// <summary>
+    /// The number of messages sent under one producer name. It is below the default <c>stream-idmp-maxsize</c>, so the stream never has to evict an idempotency
+    /// id.
+    /// </summary>
     private const int MessagesPerName = 50;
 
     /// <summary>How long a message may be resent: safely below the default of <c>stream-idmp-duration</c>, after which it could be added again.</summary>

@@ -2,7 +2,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>A workload that uses a list as a job queue, with several producers and blocking consumers. It checks that no job is delivered twice, and that a job is lost only through a pop that got no reply.</summary>
+/// <summary>
+/// A workload that uses a list as a job queue, with several producers and blocking consumers. It checks that no job is delivered twice, and that a job is lost
+/// only through a pop that got no reply.
+/// </summary>
 internal sealed class JobQueue(WorkloadContext context, SimulationRandom random) : ICheckedKeys
 {
     private const int Producers = 2;

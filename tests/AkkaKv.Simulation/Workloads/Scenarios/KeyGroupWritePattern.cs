@@ -13,7 +13,10 @@ internal sealed record KeyGroupWritePattern(string[] Types, Func<RandomWriteCont
     /// <summary>The names of the hash fields to which the workload may give an expiry time.</summary>
     public static readonly string[] Fields = ["f0", "f1", "f2", "f3"];
 
-    /// <summary>Whether the write commands declare their keys. If they do not, a router cannot know their hash slot, and may reorder them with the reads of the same pipeline.</summary>
+    /// <summary>
+    /// Whether the write commands declare their keys. If they do not, a router cannot know their hash slot, and may reorder them with the reads of the same
+    /// pipeline.
+    /// </summary>
     public bool DeclaresKeys { get; init; } = true;
 
     public string[] NewKeys(WorkloadContext context)

@@ -77,7 +77,10 @@ internal static class ModuleWritePatterns
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 
-    /// <summary>The read commands that reveal the complete state of a key of a module type; null for other types. Filters and sketches answer queries only with estimates, so they are also read with DUMP.</summary>
+    /// <summary>
+    /// The read commands that reveal the complete state of a key of a module type; null for other types. Filters and sketches answer queries only with
+    /// estimates, so they are also read with DUMP.
+    /// </summary>
     public static Request[]? ReadsOf(string type, string key) => type switch
     {
         "json" => [Read("JSON.GET", key), Read("JSON.GET", key, "$.count", "$.records[?(@.hits > 0)].id")],
@@ -97,7 +100,9 @@ internal static class ModuleWritePatterns
 
     private static string Item(RandomWriteContext draw) => draw.Random.Pick<string>(Items);
 
-    /// <summary>A write pattern whose first writes create the keys. It repeats the create commands occasionally, because the keys may have been evicted or lost.</summary>
+    /// <summary>
+    /// A write pattern whose first writes create the keys. It repeats the create commands occasionally, because the keys may have been evicted or lost.
+    /// </summary>
     private static KeyGroupWritePattern Created(string[] types, Func<RandomWriteContext, string, string[]> create, Func<RandomWriteContext, Request> write) =>
         new(types, draw =>
         draw.Number < types.Length ? Write(create(draw, draw.Keys[draw.Number])) : draw.Roll(20) switch

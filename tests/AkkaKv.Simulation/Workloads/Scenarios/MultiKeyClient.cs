@@ -3,7 +3,10 @@ using AkkaKv.Simulation.Workloads.Reference;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>A simulated client that sends MSET, DEL and MGET with keys in different hash slots. The router splits such commands, so each key is checked separately, but a refused command must have changed none of its keys.</summary>
+/// <summary>
+/// A simulated client that sends MSET, DEL and MGET with keys in different hash slots. The router splits such commands, so each key is checked separately, but
+/// a refused command must have changed none of its keys.
+/// </summary>
 internal sealed class MultiKeyClient(WorkloadContext context, ReferenceEngine reference, SimulationRandom random)
 {
     private const int GroupLengthMax = 40;

@@ -2,7 +2,10 @@ using static AkkaKv.Simulation.Workloads.Request;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>Adds commands of Redis 8.8 and Valkey 9.1 to the simulated workload in <see cref="CoreWritePatterns"/>. Most of them are rewritten as other commands for replicas and the append-only file.</summary>
+/// <summary>
+/// Adds commands of Redis 8.8 and Valkey 9.1 to the simulated workload in <see cref="CoreWritePatterns"/>. Most of them are rewritten as other commands for
+/// replicas and the append-only file.
+/// </summary>
 internal static class NewerCommandWritePatterns
 {
     public static KeyGroupWritePattern Counter { get; } = Mixed(CoreWritePatterns.Counter, draw => draw.Random.Chance(0.5)

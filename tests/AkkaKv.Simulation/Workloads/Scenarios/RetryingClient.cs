@@ -11,7 +11,10 @@ internal sealed class RetryingClient(WorkloadContext context, ReferenceEngine re
 {
     private const int GroupLengthMax = 20;
 
-    /// <summary>How long to wait after a disconnect before checking whether the server still runs, so that a server that is shutting down has closed its other connections too.</summary>
+    /// <summary>
+    /// How long to wait after a disconnect before checking whether the server still runs, so that a server that is shutting down has closed its other
+    /// connections too.
+    /// </summary>
     private const long StopMs = 500;
 
     private readonly Client _client = new(context, random, "retrying");

@@ -3,7 +3,10 @@ using AkkaKv.Simulation.Workloads.Reference;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>A simulated client that works on one group of keys for a while and then moves on to a new group. The finished groups are verified at the end of the simulation.</summary>
+/// <summary>
+/// A simulated client that works on one group of keys for a while and then moves on to a new group. The finished groups are verified at the end of the
+/// simulation.
+/// </summary>
 internal sealed class SequentialClient(
     WorkloadContext context, ReferenceEngine reference, SimulationRandom random, string role, params KeyGroupWritePattern[] shapes)
 {

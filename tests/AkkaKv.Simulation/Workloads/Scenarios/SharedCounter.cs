@@ -3,7 +3,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>A counter that several clients read and increment, by INCR or by WATCH and EXEC. Checks that no two increments return the same value, and that a later request never sees a smaller value.</summary>
+/// <summary>
+/// A counter that several clients read and increment, by INCR or by WATCH and EXEC. Checks that no two increments return the same value, and that a later
+/// request never sees a smaller value.
+/// </summary>
 internal sealed class SharedCounter(WorkloadContext context, SimulationRandom random) : ICheckedKeys
 {
     private const int Clients = 3;

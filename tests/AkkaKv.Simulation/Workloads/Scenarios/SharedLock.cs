@@ -2,7 +2,9 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>Simulates several clients competing for a lock with SET NX PX, and checks that no two of them are ever certain to hold it at the same time.</summary>
+/// <summary>
+/// Simulates several clients competing for a lock with SET NX PX, and checks that no two of them are ever certain to hold it at the same time.
+/// </summary>
 internal sealed class SharedLock(WorkloadContext context, SimulationRandom random) : ICheckedKeys
 {
     private const int Contenders = 3;

@@ -33,7 +33,10 @@ internal sealed class DocumentSearchWorkload(WorkloadContext context, Simulation
 
     private string Prefix => $"{WorkloadContext.KeyPrefix}-{Index}";
 
-    /// <summary>Returns extra query conditions that every document meets. Their only purpose is to slow the query down; with so few documents, it would otherwise finish without ever yielding.</summary>
+    /// <summary>
+    /// Returns extra query conditions that every document meets. Their only purpose is to slow the query down; with so few documents, it would otherwise finish
+    /// without ever yielding.
+    /// </summary>
     public static string Ballast(int count) => string.Concat(Enumerable.Range(1_000, count).Select(position => $" -@position:[{position} {position}]"));
 
     public void Start()

@@ -2,7 +2,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Search;
 
-/// <summary>A workload that repeatedly creates a search index under a new name, adds a field and an alias, and drops the index. Each command is retried until it is acknowledged, after which all shards must show its effect.</summary>
+/// <summary>
+/// A workload that repeatedly creates a search index under a new name, adds a field and an alias, and drops the index. Each command is retried until it is
+/// acknowledged, after which all shards must show its effect.
+/// </summary>
 internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom random)
 {
     private const long PauseMs = 250;
@@ -11,7 +14,9 @@ internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom ra
     private readonly Queue<IndexDeploymentStep> _changes = new();
     private long _beganAtMs;
 
-    /// <summary>Whether a command for the current search index got no reply. Such a command may still be executed later, even after the index has been dropped.</summary>
+    /// <summary>
+    /// Whether a command for the current search index got no reply. Such a command may still be executed later, even after the index has been dropped.
+    /// </summary>
     private bool _hasUnknownOutcome;
 
     public void Start() => context.Repeat(random, PauseMs, Send);

@@ -20,7 +20,10 @@ internal sealed class IndexedKey(WorkloadContext context, string name)
 
     public void Add(DocumentVersion write) => _writes.Add(write);
 
-    /// <summary>The states that the key may have had between the start of a search and now. A write with an unknown outcome counts as possibly taking effect at any time after it was sent.</summary>
+    /// <summary>
+    /// The states that the key may have had between the start of a search and now. A write with an unknown outcome counts as possibly taking effect at any time
+    /// after it was sent.
+    /// </summary>
     public KeyStates StatesSince(OrderedTimestamp began)
     {
         var settled = _writes.FindLast(write => write.Confirmed?.Order < began.Order && !context.MayHaveLostSince(write.Sent.Ms));

@@ -39,7 +39,8 @@ internal sealed class SearchResultChecker(
         var rows = ReadRows();
         CheckCount("the total", answer.Result[0].Integer, _ => true, totalMax);
 
-        // A document that changes during the query may be counted towards the result page and then be left out of the reply, so allow the page to be that much shorter.
+        // A document that changes during the query may be counted towards the result page and then be left out of the reply, so allow the page to be that much
+        // shorter.
         var changing = CountPossible(_ => true) - Certain.Count();
         if (rows.Count > count || rows.Count < Math.Min(count, Certain.Count() - offset) - changing)
         {

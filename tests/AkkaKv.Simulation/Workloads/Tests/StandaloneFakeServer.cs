@@ -25,7 +25,10 @@ internal enum InjectedServerBug
     SpuriousEvent,
 }
 
-/// <summary>A fake server made of one real command engine behind a simulated network that delays, drops and disconnects. Like a cluster, it sometimes refuses a request or leaves its outcome unknown.</summary>
+/// <summary>
+/// A fake server made of one real command engine behind a simulated network that delays, drops and disconnects. Like a cluster, it sometimes refuses a request
+/// or leaves its outcome unknown.
+/// </summary>
 internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
 {
     public const long UnixStartMs = 1_800_000_000_000;

@@ -17,7 +17,10 @@ internal sealed class MemoryArchive : IArchiveReader
 
     public int BaseReads { get; private set; }
 
-    /// <summary>Adds a backup chain whose snapshot was taken at the current end of <paramref name="stream"/>, and returns the chain's id. The test may append to <paramref name="stream"/> and <paramref name="events"/> later.</summary>
+    /// <summary>
+    /// Adds a backup chain whose snapshot was taken at the current end of <paramref name="stream"/>, and returns the chain's id. The test may append to
+    /// <paramref name="stream"/> and <paramref name="events"/> later.
+    /// </summary>
     public string Add(byte[] rdb, List<byte> stream, List<DatabaseEvent> events, string? replaces = null)
     {
         var id = $"chain-{_chains.Count}";

@@ -123,7 +123,9 @@ public sealed class JsonModelTests : JsonNodeTest
         }
     }
 
-    /// <summary>Finds the current value at a location in the model JSON document, by following the location's member names and array indexes from the root.</summary>
+    /// <summary>
+    /// Finds the current value at a location in the model JSON document, by following the location's member names and array indexes from the root.
+    /// </summary>
     private static bool Find(JsonModelLocation place, out JsonNode? value)
     {
         value = place.Value;

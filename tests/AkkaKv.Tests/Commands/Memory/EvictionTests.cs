@@ -383,7 +383,8 @@ public sealed class EvictionTests : IDisposable
         _node.Line("PING");
         long allocated = long.MaxValue;
 
-        // Try up to three rounds, to allow for a one-time allocation such as a growing list. The test passes if one round of a thousand evictions allocates nothing.
+        // Try up to three rounds, to allow for a one-time allocation such as a growing list. The test passes if one round of a thousand evictions allocates
+        // nothing.
         for (var round = 0; round < 3 && allocated > 0; round++)
         {
             _node.Replication.DropPropagated();

@@ -65,7 +65,8 @@ public sealed class NoMemoryTests : IDisposable
             stored++;
         }
 
-        // The number of successful writes shows that they filled the current memory chunk and then part of the emergency reserve, which kept the last one from failing halfway.
+        // The number of successful writes shows that they filled the current memory chunk and then part of the emergency reserve, which kept the last one from
+        // failing halfway.
         Assert.InRange(stored, 1500, 2500);
         Assert.Equal(NoMemory, _node.Line("SET a 1"));
         Assert.Equal("\"1\"", _node.Line("GET small"));

@@ -124,7 +124,8 @@ public sealed class TopKTests(ITestOutputHelper output) : IDisposable
         (double expected, double actual) = (0, 0);
         for (uint round = 0; round < Rounds; round++)
         {
-            // Reference model of a top-k bucket: a positive <c>balance</c> is the old item's counter, and a negative one is minus the count of the item that replaced it.
+            // Reference model of a top-k bucket: a positive <c>balance</c> is the old item's counter, and a negative one is minus the count of the item that
+            // replaced it.
             long balance = start;
             for (long left = tries; left > 0 && balance > 0; left--)
             {

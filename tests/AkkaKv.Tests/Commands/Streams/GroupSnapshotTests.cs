@@ -116,7 +116,10 @@ public sealed class GroupSnapshotTests
         };
     }
 
-    /// <summary>A snapshot that is written incrementally, together with its expected content, which comes from a second snapshot of the same moment that was written all at once.</summary>
+    /// <summary>
+    /// A snapshot that is written incrementally, together with its expected content, which comes from a second snapshot of the same moment that was written all
+    /// at once.
+    /// </summary>
     private sealed class SnapshotInProgress
     {
         private readonly byte[][] _expected;

@@ -28,7 +28,9 @@ public sealed class LoweredStreamIdTests : IDisposable
         AssertWhole();
     }
 
-    /// <summary>The payload was made by Redis 7.0: a stream's last id was lowered with XSETID, then <c>XADD s 3 g w</c> was run, and the stream was dumped with DUMP.</summary>
+    /// <summary>
+    /// The payload was made by Redis 7.0: a stream's last id was lowered with XSETID, then <c>XADD s 3 g w</c> was run, and the stream was dumped with DUMP.
+    /// </summary>
     [Fact]
     public void A_node_of_Redis_with_entries_below_its_own_id_is_loaded()
     {

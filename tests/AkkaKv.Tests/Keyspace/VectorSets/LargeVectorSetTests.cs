@@ -83,7 +83,8 @@ public sealed class LargeVectorSetTests
     [Fact]
     public void A_record_with_a_link_above_its_own_level_is_refused()
     {
-        // The layout of a serialised vector set element: the third byte is its level in the HNSW graph, and each link to a neighbour takes one byte for the layer plus four more.
+        // The layout of a serialised vector set element: the third byte is its level in the HNSW graph, and each link to a neighbour takes one byte for the
+        // layer plus four more.
         const int LevelAt = 2;
         const int LinkBytes = 5;
         using var original = new SampleVectorSet(Shape);

@@ -173,7 +173,10 @@ public sealed class AofDamageTests : IDisposable
         return [.. Enumerable.Range(0, count).Select(block => block == 1 ? Command("MULTI") + Any() + Command("EXEC") : Any() + Any())];
     }
 
-    /// <summary>Writes batches of commands to an append-only file. Returns the file's bytes, and the state expected from loading none of the batches, the first, the first two, and so on.</summary>
+    /// <summary>
+    /// Writes batches of commands to an append-only file. Returns the file's bytes, and the state expected from loading none of the batches, the first, the
+    /// first two, and so on.
+    /// </summary>
     private (byte[] File, List<LoadedState> States) Write(bool withPlaces, params string[] blocks)
     {
         var file = new FailingFile();

@@ -42,7 +42,10 @@ internal sealed class QuorumJournalFixture
     /// <summary>Describes an RDB file as if it were saved at the current replication offset.</summary>
     public LoadedFiles RdbFile => AppendOnlyFile with { IsAppendOnly = false };
 
-    /// <summary>Simulates loading the data files at startup. The node then continues the replication stream from the files' offset, unless it is a master that is still waiting to learn its role.</summary>
+    /// <summary>
+    /// Simulates loading the data files at startup. The node then continues the replication stream from the files' offset, unless it is a master that is still
+    /// waiting to learn its role.
+    /// </summary>
     public QuorumJournalFixture Load(LoadedFiles files, bool keepsStream = true)
     {
         Verdict = Journal.Examine(files);

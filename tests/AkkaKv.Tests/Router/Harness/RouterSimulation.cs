@@ -118,7 +118,9 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
         return Replace(shard);
     }
 
-    /// <summary>Begins to move a key's hash slot to another shard. Only the router is notified, so that the source master does not delay requests for the slot.</summary>
+    /// <summary>
+    /// Begins to move a key's hash slot to another shard. Only the router is notified, so that the source master does not delay requests for the slot.
+    /// </summary>
     public void BeginMove(string key, int to)
     {
         var slot = KeySlot.Of(Encoding.ASCII.GetBytes(key));

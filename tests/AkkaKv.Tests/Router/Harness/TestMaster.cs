@@ -57,7 +57,10 @@ internal sealed class TestMaster : IDisposable
         _links.Clear();
     }
 
-    /// <summary>Freezes the fake master, and closes only the connections that have requests in flight. This mimics a killed process, whose sockets do not all close at once.</summary>
+    /// <summary>
+    /// Freezes the fake master, and closes only the connections that have requests in flight. This mimics a killed process, whose sockets do not all close at
+    /// once.
+    /// </summary>
     public void BeginToDie()
     {
         IsFrozen = true;

@@ -60,7 +60,8 @@ public sealed class QueryPropertyTests
         }
     }
 
-    // Generates a random query, with the set of documents that it matches. In dialect 2 it has only the necessary parentheses. The returned looseness says how weakly its top-level operator binds: 0 for a single operand, 1 for an intersection, 2 for a union.
+    // Generates a random query, with the set of documents that it matches. In dialect 2 it has only the necessary parentheses. The returned looseness says how
+    // weakly its top-level operator binds: 0 for a single operand, 1 for an intersection, 2 for a union.
     private static (string Text, ulong Documents, int Looseness) Formula(Random random, int dialect, int depth)
     {
         int term = random.Next(6);

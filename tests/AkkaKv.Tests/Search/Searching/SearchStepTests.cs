@@ -142,7 +142,10 @@ public sealed class SearchStepTests
         }
     }
 
-    /// <summary>Runs a query incrementally, and applies a change right after it has loaded its first result row. That moment is detected by the memory allocated for the large document.</summary>
+    /// <summary>
+    /// Runs a query incrementally, and applies a change right after it has loaded its first result row. That moment is detected by the memory allocated for the
+    /// large document.
+    /// </summary>
     private static RespValue AnswerWithChangeAfterFirstRow(StepwiseQueryFixture index, IQueryRequest request, Action change)
     {
         index.Answer(request);

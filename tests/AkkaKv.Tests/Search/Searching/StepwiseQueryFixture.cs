@@ -63,7 +63,9 @@ internal sealed class StepwiseQueryFixture : IDisposable
         return part.WrittenMemory;
     }
 
-    /// <summary>Runs a search request to completion and returns its reply. Calls <paramref name="afterStep"/> each time the query yields, with a count that starts at 0.</summary>
+    /// <summary>
+    /// Runs a search request to completion and returns its reply. Calls <paramref name="afterStep"/> each time the query yields, with a count that starts at 0.
+    /// </summary>
     public RespValue Answer(IQueryRequest request, Action<int>? afterStep = null)
     {
         QueryScope scope = NewScope();

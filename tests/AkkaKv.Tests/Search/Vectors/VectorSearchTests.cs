@@ -161,7 +161,8 @@ public sealed class VectorSearchTests
             HashSet<int> changed = [];
             void Change()
             {
-                // Change the index during the search. Favour removing the nearest documents, which the search would return, and add a document for each so that the HNSW graph keeps its size.
+                // Change the index during the search. Favour removing the nearest documents, which the search would return, and add a document for each so that
+                // the HNSW graph keeps its size.
                 var document = before[field.Random.Next(steps++ % 2 == 0 ? 20 : before.Count)].Document;
                 if (changed.Count < 12 && changed.Add(document))
                 {

@@ -137,7 +137,10 @@ internal sealed class ScenarioScript
         }
     }
 
-    /// <summary>Simulates a FAILOVER command sent directly to the master: master and replica swap roles, and both report their new roles to the sentinels, as a cluster's data nodes do.</summary>
+    /// <summary>
+    /// Simulates a FAILOVER command sent directly to the master: master and replica swap roles, and both report their new roles to the sentinels, as a
+    /// cluster's data nodes do.
+    /// </summary>
     private void HandOver(FakeInstance master, FakeInstance replica)
     {
         (replica.MasterPort, master.MasterPort) = (0, replica.Port);

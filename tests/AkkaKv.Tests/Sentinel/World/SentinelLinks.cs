@@ -11,7 +11,10 @@ internal sealed class SentinelLinks(SentinelGroupSimulation world, string id)
 
     public void Close(int link) => _links.Remove(link);
 
-    /// <summary>Handles a request to open a connection. Returns false if no simulated sentinel has the address; otherwise connects if that sentinel is running and reachable, and returns true.</summary>
+    /// <summary>
+    /// Handles a request to open a connection. Returns false if no simulated sentinel has the address; otherwise connects if that sentinel is running and
+    /// reachable, and returns true.
+    /// </summary>
     public bool Open(FakeSentinel owner, OpenLink open)
     {
         if (world.Sentinels.FirstOrDefault(sentinel => sentinel.Port == open.Address.Port) is not { } other)
@@ -33,7 +36,9 @@ internal sealed class SentinelLinks(SentinelGroupSimulation world, string id)
         return true;
     }
 
-    /// <summary>Sends a command to another simulated sentinel, which replies if it is reachable. Returns false if the connection does not lead to a sentinel.</summary>
+    /// <summary>
+    /// Sends a command to another simulated sentinel, which replies if it is reachable. Returns false if the connection does not lead to a sentinel.
+    /// </summary>
     public bool Send(FakeSentinel owner, SendCommand send)
     {
         if (!_links.TryGetValue(send.Link, out var other))

@@ -3,7 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
 
-/// <summary>Finds values in the JSON attributes of a vector set element. The attributes may be any bytes, because they are not validated when set. As in Redis, parsing stops at the wanted field, and earlier fields are parsed only enough to skip them. A position of -1 means that the text is malformed.</summary>
+/// <summary>
+/// Finds values in the JSON attributes of a vector set element. The attributes may be any bytes, because they are not validated when set. As in Redis, parsing
+/// stops at the wanted field, and earlier fields are parsed only enough to skip them. A position of -1 means that the text is malformed.
+/// </summary>
 internal static class AttributeReader
 {
     private static readonly SearchValues<byte> NumberBytes = SearchValues.Create("0123456789+-.eE"u8);
@@ -42,7 +45,9 @@ internal static class AttributeReader
         return end;
     }
 
-    /// <summary>Skips the expected punctuation character and the blanks around it in the JSON text. Returns the position after them, or -1 if the character is missing.</summary>
+    /// <summary>
+    /// Skips the expected punctuation character and the blanks around it in the JSON text. Returns the position after them, or -1 if the character is missing.
+    /// </summary>
     public static int AfterMark(ReadOnlySpan<byte> json, int at, char mark)
     {
         at = at < 0 ? at : AfterBlanks(json, at);
@@ -123,7 +128,10 @@ internal static class AttributeReader
         }
     }
 
-    /// <summary>Validates a JSON array of scalars and nested arrays, and returns the position after it, or -1. It counts the nesting depth instead of recursing, so that deep nesting cannot overflow the stack.</summary>
+    /// <summary>
+    /// Validates a JSON array of scalars and nested arrays, and returns the position after it, or -1. It counts the nesting depth instead of recursing, so that
+    /// deep nesting cannot overflow the stack.
+    /// </summary>
     private static int EndOfScalarArrays(ReadOnlySpan<byte> json, int at)
     {
         for (int depth = 0; at >= 0; at = AfterMark(json, at, ','))

@@ -13,10 +13,12 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
     /// <summary>The longest string that a filter converts to a number. As in Redis, a longer string converts to 0.</summary>
     private const int NumberLengthMax = 255;
 
-    // The maximum number of operands in a vector set's FILTER expression. It is about half the maximum number of tokens, because there is an operator between any two operands.
+    // The maximum number of operands in a vector set's FILTER expression. It is about half the maximum number of tokens, because there is an operator between
+    // any two operands.
     private const int OperandsMax = (FilterProgram.TokensMax / 2) + 1;
 
-    // The work budget of a filtered vector search, in steps, before an allowance for each element is added. A step is one operation, one comparison or the scan of a few bytes, and takes a few nanoseconds.
+    // The work budget of a filtered vector search, in steps, before an allowance for each element is added. A step is one operation, one comparison or the scan
+    // of a few bytes, and takes a few nanoseconds.
     private const long StepsBase = 1 << 26;
     private const int StepsPerElement = 1024;
     private const int BytesPerStep = 16;
@@ -32,7 +34,9 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
     /// </summary>
     public bool IsExhausted => _stepsLeft < 0;
 
-    /// <summary>Resets the filter's work budget for a new search in a vector set of the given size. The budget is capped at <paramref name="stepsMax"/> steps.</summary>
+    /// <summary>
+    /// Resets the filter's work budget for a new search in a vector set of the given size. The budget is capped at <paramref name="stepsMax"/> steps.
+    /// </summary>
     public void Begin(long elements, long stepsMax = long.MaxValue) => _stepsLeft = Math.Min(StepsBase + (elements * StepsPerElement), stepsMax);
 
     /// <summary>

@@ -14,7 +14,9 @@ internal ref struct FilterLexer(ReadOnlySpan<byte> text, List<FilterValue> items
     // The characters that may appear in a number in a vector set filter. As in Redis, an exponent cannot have a sign.
     private static readonly SearchValues<byte> NumberBytes = Bytes("0123456789.eE");
 
-    /// <summary>The keywords and operators of vector set filters. An operator is listed before any shorter one that is its prefix, so that the longest one matches.</summary>
+    /// <summary>
+    /// The keywords and operators of vector set filters. An operator is listed before any shorter one that is its prefix, so that the longest one matches.
+    /// </summary>
     private static readonly (byte[] Spelling, FilterSymbol Symbol)[] Words =
     [
         ([.. "null"u8], FilterSymbol.Literal), ([.. "("u8], FilterSymbol.Open), ([.. ")"u8], FilterSymbol.Close),

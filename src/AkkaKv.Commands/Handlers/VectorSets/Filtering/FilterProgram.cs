@@ -35,7 +35,10 @@ internal sealed class FilterProgram
 
     public ReadOnlySpan<byte> Text => CollectionsMarshal.AsSpan(_text);
 
-    /// <summary>The compiled filter's instructions, in postfix order. An instruction that reads an attribute field stores an index into <see cref="Fields"/> as its value's start position.</summary>
+    /// <summary>
+    /// The compiled filter's instructions, in postfix order. An instruction that reads an attribute field stores an index into <see cref="Fields"/> as its
+    /// value's start position.
+    /// </summary>
     public ReadOnlySpan<FilterToken> Steps => CollectionsMarshal.AsSpan(_steps);
 
     /// <summary>The items of all list literals in the filter expression.</summary>

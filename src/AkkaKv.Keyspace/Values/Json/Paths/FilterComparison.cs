@@ -60,7 +60,10 @@ internal readonly ref struct FilterOperand
     public JsonValue Container { get; }
 }
 
-/// <summary>Evaluates the comparisons in JSON path filters. Numbers compare by value, strings by their bytes, and arrays and objects only for equality. Values of different types are not comparable.</summary>
+/// <summary>
+/// Evaluates the comparisons in JSON path filters. Numbers compare by value, strings by their bytes, and arrays and objects only for equality. Values of
+/// different types are not comparable.
+/// </summary>
 internal sealed class FilterComparison(JsonPathStepBudget budget)
 {
     /// <summary>The number of bytes of a string or member name that can be compared for one unit of a JSON path's evaluation budget.</summary>
@@ -104,7 +107,8 @@ internal sealed class FilterComparison(JsonPathStepBudget budget)
         JsonChildEnumerator others = right.GetEnumerator();
         foreach (JsonChild child in left)
         {
-            // To find the matching child in the other JSON array or object, try the same position first. Object members are usually in the same order, and array elements always match there because their names are all empty.
+            // To find the matching child in the other JSON array or object, try the same position first. Object members are usually in the same order, and
+            // array elements always match there because their names are all empty.
             others.MoveNext();
             JsonValue other = others.Current.Value;
             bool isFound = budget.TrySpend(child.Name.Length / BytesPerStep)

@@ -23,7 +23,10 @@ internal static class FilterParser
 
     public static bool TryReadCondition(ref PathParser parser, out int node) => TryReadList(ref parser, PathNodeKind.Or, out node);
 
-    /// <summary>Parses a chain of AND or OR operands in a JSONPath filter. They are stored as a flat list and not as a nested tree, so that a long chain needs no deep recursion.</summary>
+    /// <summary>
+    /// Parses a chain of AND or OR operands in a JSONPath filter. They are stored as a flat list and not as a nested tree, so that a long chain needs no deep
+    /// recursion.
+    /// </summary>
     private static bool TryReadList(ref PathParser parser, PathNodeKind kind, out int node)
     {
         node = PathNode.None;
@@ -111,7 +114,9 @@ internal static class FilterParser
         return node != PathNode.None || parser.Fail(ExpectedTerm);
     }
 
-    /// <summary>Parses a number in a JSONPath filter, where exponents are not allowed. Returns <c>PathNode.None</c> if the text does not continue with a number.</summary>
+    /// <summary>
+    /// Parses a number in a JSONPath filter, where exponents are not allowed. Returns <c>PathNode.None</c> if the text does not continue with a number.
+    /// </summary>
     private static int ReadNumber(ref PathParser parser)
     {
         int start = parser.Position;

@@ -29,7 +29,10 @@ public sealed class JsonMatches
     /// <summary>The JSON value of the path match at an index.</summary>
     public JsonValue this[int index] => _matches[index].Value;
 
-    /// <summary>The location of a match in the JSON document: the child index at each level, from the document's root down. Empty if the path was evaluated without tracking locations.</summary>
+    /// <summary>
+    /// The location of a match in the JSON document: the child index at each level, from the document's root down. Empty if the path was evaluated without
+    /// tracking locations.
+    /// </summary>
     public ReadOnlySpan<int> LocationOf(int index) => _positions.AsSpan(_matches[index].Start, _matches[index].Depth);
 
     /// <summary>
@@ -43,7 +46,8 @@ public sealed class JsonMatches
             _order = new int[_matches.Length];
         }
 
-        // Most JSON paths return their matches in document order, so try simply reversing them, and sort only if that does not give the order needed for editing.
+        // Most JSON paths return their matches in document order, so try simply reversing them, and sort only if that does not give the order needed for
+        // editing.
         Span<int> order = _order.AsSpan(0, Count);
         bool isSorted = true;
         for (int i = 0; i < order.Length; i++)

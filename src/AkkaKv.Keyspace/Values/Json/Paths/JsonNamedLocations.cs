@@ -32,7 +32,9 @@ public sealed class JsonNamedLocations
         return (location.Length * 8L) + (_names.Count - namesBefore);
     }
 
-    /// <summary>Resolves the saved path number <paramref name="index"/> in the JSON document as it is now. Returns false if the path no longer exists.</summary>
+    /// <summary>
+    /// Resolves the saved path number <paramref name="index"/> in the JSON document as it is now. Returns false if the path no longer exists.
+    /// </summary>
     /// <param name="index">The index of the stored location to find.</param>
     /// <param name="document">The root value of the JSON document.</param>
     /// <param name="location">Receives the child positions from the root to the value; must have room for <see cref="JsonLimits.DepthMax"/>.</param>

@@ -74,7 +74,10 @@ public sealed class JsonPath
     /// <summary>Whether <paramref name="text"/> is in the legacy dialect.</summary>
     public static bool IsLegacyText(ReadOnlySpan<byte> text) => text is not ([(byte)'$'] or [(byte)'$', (byte)'.' or (byte)'[', ..]);
 
-    /// <summary>The syntax error message for the JSON path <paramref name="text"/>, in RedisJSON's format, with one character per byte. The reported position refers to the path with its leading <c>$</c>, which is added to a legacy path.</summary>
+    /// <summary>
+    /// The syntax error message for the JSON path <paramref name="text"/>, in RedisJSON's format, with one character per byte. The reported position refers to
+    /// the path with its leading <c>$</c>, which is added to a legacy path.
+    /// </summary>
     public string DescribeError(ReadOnlySpan<byte> text)
     {
         string path = Encoding.Latin1.GetString(PrefixOf(text)) + Encoding.Latin1.GetString(text[..Math.Min(text.Length, _errorPosition + ShownMax)]);

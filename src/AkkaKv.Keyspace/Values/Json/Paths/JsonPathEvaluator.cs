@@ -9,7 +9,9 @@ public sealed class JsonPathEvaluator
 {
     private const int KeptTerms = 1024;
 
-    /// <summary>A special nesting depth, passed while the operand of a JSON path filter is evaluated. It means that the locations of values are not tracked.</summary>
+    /// <summary>
+    /// A special nesting depth, passed while the operand of a JSON path filter is evaluated. It means that the locations of values are not tracked.
+    /// </summary>
     private const int InTerm = -1;
 
     private readonly JsonPathStepBudget _budget = new();
@@ -34,7 +36,9 @@ public sealed class JsonPathEvaluator
     /// <inheritdoc cref="JsonPathStepBudget.StepsSpent"/>
     internal long StepsSpent => _budget.StepsSpent;
 
-    /// <summary>Starts evaluating a command's JSON paths on its first document. All paths of the command share one work limit, counted in evaluation steps.</summary>
+    /// <summary>
+    /// Starts evaluating a command's JSON paths on its first document. All paths of the command share one work limit, counted in evaluation steps.
+    /// </summary>
     /// <param name="document">The root value of the JSON document.</param>
     /// <param name="isLimited">False for paths that another server has accepted, and which must therefore be evaluated whatever they cost.</param>
     /// <param name="stepsBase">The number of JSON path evaluation steps allowed for any document. Larger documents get additional steps.</param>
@@ -45,7 +49,10 @@ public sealed class JsonPathEvaluator
         _comparison.Begin();
     }
 
-    /// <summary>Switches to the next JSON document of the same command. The command's budget of evaluation steps grows by the allowance for the document's size; the base allowance is not granted again.</summary>
+    /// <summary>
+    /// Switches to the next JSON document of the same command. The command's budget of evaluation steps grows by the allowance for the document's size; the
+    /// base allowance is not granted again.
+    /// </summary>
     public void Continue(JsonValue document)
     {
         _document = document;
@@ -73,7 +80,10 @@ public sealed class JsonPathEvaluator
     /// </summary>
     public void SelectParent(JsonPath path) => SelectDefinite(path, withLocations: true, isParent: true);
 
-    /// <summary>Counts the work that a command does on a JSON path's matches against the command's work limit. Returns false and sets <see cref="Failure"/> if the limit is exceeded.</summary>
+    /// <summary>
+    /// Counts the work that a command does on a JSON path's matches against the command's work limit. Returns false and sets <see cref="Failure"/> if the limit
+    /// is exceeded.
+    /// </summary>
     public bool TrySpend(long steps) => _budget.TrySpend(steps);
 
     /// <summary>Releases the JSON path evaluator's oversized buffers.</summary>
@@ -111,7 +121,10 @@ public sealed class JsonPathEvaluator
         return child.Exists;
     }
 
-    /// <summary>Evaluates a JSON path in which each segment is a single name or index. No work limit is needed, because such a path visits at most one value per nesting level.</summary>
+    /// <summary>
+    /// Evaluates a JSON path in which each segment is a single name or index. No work limit is needed, because such a path visits at most one value per nesting
+    /// level.
+    /// </summary>
     private void SelectDefinite(JsonPath path, bool withLocations, bool isParent)
     {
         Matches.Clear();
@@ -192,7 +205,8 @@ public sealed class JsonPathEvaluator
         int passed = 0;
         for (long position = ClampIndex(step.First, count); position < end && !_budget.HasFailed; position += step.Number)
         {
-            // A small array may be in the packed form, which has no random access. Enumerate it once instead of scanning from the start for each selected element.
+            // A small array may be in the packed form, which has no random access. Enumerate it once instead of scanning from the start for each selected
+            // element.
             for (; count <= JsonBinaryFormat.PackedMax && passed <= position; passed++)
             {
                 elements.MoveNext();
@@ -271,7 +285,10 @@ public sealed class JsonPathEvaluator
         return holds;
     }
 
-    /// <summary>Evaluates a comparison in a JSON path filter. Each operand may have several values, and the comparison holds if it holds for any pair of them; <c>!=</c> is the negation of <c>==</c>.</summary>
+    /// <summary>
+    /// Evaluates a comparison in a JSON path filter. Each operand may have several values, and the comparison holds if it holds for any pair of them; <c>!=</c>
+    /// is the negation of <c>==</c>.
+    /// </summary>
     private bool Compares(in PathNode condition, int leftStart, int leftCount, JsonValue current)
     {
         bool isNegated = condition.Kind == PathNodeKind.NotEqual;

@@ -1,6 +1,8 @@
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
-/// <summary>The limits of JSON path evaluation. They depend only on the path and the document, never on time or memory use, so every server reaches the same result.</summary>
+/// <summary>
+/// The limits of JSON path evaluation. They depend only on the path and the document, never on time or memory use, so every server reaches the same result.
+/// </summary>
 public static class JsonPathLimits
 {
     /// <summary>The maximum length of a JSON path, in bytes.</summary>
@@ -18,7 +20,9 @@ public static class JsonPathLimits
     /// <summary>The most automaton states of a regular expression: about one per character and operator, with counted repetitions written out.</summary>
     public const int PatternStatesMax = 20_000;
 
-    /// <summary>The base number of JSON path evaluation steps that one command may take, whatever the document's size. A step is one visit of a value or one comparison.</summary>
+    /// <summary>
+    /// The base number of JSON path evaluation steps that one command may take, whatever the document's size. A step is one visit of a value or one comparison.
+    /// </summary>
     public const long StepsBase = 1 << 24;
 
     /// <summary>The additional path evaluation steps allowed for each byte of the document's text.</summary>
@@ -30,12 +34,19 @@ public static class JsonPathLimits
     /// </summary>
     public const long CellsBase = 1 << 20;
 
-    /// <summary>The limit on the total size of a JSON path's matches grows by this many accounting units (cells) for each byte of the document's text.</summary>
+    /// <summary>
+    /// The limit on the total size of a JSON path's matches grows by this many accounting units (cells) for each byte of the document's text.
+    /// </summary>
     public const int CellsPerByte = 12;
 
-    /// <summary>The fixed cost of one match, in the accounting units (cells) that limit the total size of a JSON path's matches. The match's location costs extra.</summary>
+    /// <summary>
+    /// The fixed cost of one match, in the accounting units (cells) that limit the total size of a JSON path's matches. The match's location costs extra.
+    /// </summary>
     public const int MatchCells = 8;
 
-    /// <summary>The upper limit on the size of a JSON path's matches for any document, in the units of <c>MatchCells</c>. It is needed because the matches are kept in arrays.</summary>
+    /// <summary>
+    /// The upper limit on the size of a JSON path's matches for any document, in the units of <c>MatchCells</c>. It is needed because the matches are kept in
+    /// arrays.
+    /// </summary>
     public const long CellsMax = 1 << 30;
 }

@@ -16,7 +16,10 @@ public enum JsonPathFailure
     PatternTooLarge,
 }
 
-/// <summary>The work budget for evaluating JSON paths on one document: a fixed allowance plus an amount that grows with the document's size. The size is measured only after the fixed allowance is used up.</summary>
+/// <summary>
+/// The work budget for evaluating JSON paths on one document: a fixed allowance plus an amount that grows with the document's size. The size is measured only
+/// after the fixed allowance is used up.
+/// </summary>
 internal sealed class JsonPathStepBudget
 {
     private JsonValue _document;
@@ -31,7 +34,10 @@ internal sealed class JsonPathStepBudget
 
     public bool HasFailed => Failure != JsonPathFailure.None;
 
-    /// <summary>The work spent so far on evaluating JSON paths, if a work limit applies. The result is capped at the part of the limit that does not depend on the document's size.</summary>
+    /// <summary>
+    /// The work spent so far on evaluating JSON paths, if a work limit applies. The result is capped at the part of the limit that does not depend on the
+    /// document's size.
+    /// </summary>
     public long StepsSpent => _isMeasured ? _stepsBase : _stepsBase - _stepsLeft;
 
     public void Begin(JsonValue document, bool isLimited, long stepsBase = JsonPathLimits.StepsBase)
@@ -43,13 +49,18 @@ internal sealed class JsonPathStepBudget
     /// <summary>Continues JSON path evaluation on another document, carrying over the unused part of the work budget.</summary>
     public void Continue(JsonValue document) => (_document, _isMeasured, _textSize) = (document, HasFailed, 0);
 
-    /// <summary>Charges the JSON path's work budget for finding one child in an array or object of <paramref name="count"/> children. A small container is always charged for a linear scan, even if its encoding needs none, because the same document may be encoded differently on another server.</summary>
+    /// <summary>
+    /// Charges the JSON path's work budget for finding one child in an array or object of <paramref name="count"/> children. A small container is always
+    /// charged for a linear scan, even if its encoding needs none, because the same document may be encoded differently on another server.
+    /// </summary>
     public bool TrySpendOnSearch(int count) => TrySpend(1 + (count <= JsonBinaryFormat.PackedMax ? count / 4 : 0));
 
     /// <summary>Charges <paramref name="steps"/> to the path evaluation's budget. False if too few are left or the evaluation has already failed.</summary>
     public bool TrySpend(long steps) => (_stepsLeft -= steps) >= 0 || TryExtend();
 
-    /// <summary>Whether a JSON path's matches, which take <paramref name="cells"/> units of storage, are within the size limit. If not, the evaluation is aborted.</summary>
+    /// <summary>
+    /// Whether a JSON path's matches, which take <paramref name="cells"/> units of storage, are within the size limit. If not, the evaluation is aborted.
+    /// </summary>
     public bool HasRoomFor(long cells)
     {
         if (cells <= JsonPathLimits.CellsBase)

@@ -3,7 +3,9 @@ namespace AkkaKv.Keyspace.Values.Json.Paths;
 /// <summary>The node types in the syntax tree of a compiled JSON path. The type determines what the fields of a <see cref="PathNode"/> mean.</summary>
 internal enum PathNodeKind : byte
 {
-    /// <summary>A JSONPath step that selects an object member by name. The fields <c>First</c> and <c>Second</c> hold the name's offset and length in the path's text.</summary>
+    /// <summary>
+    /// A JSONPath step that selects an object member by name. The fields <c>First</c> and <c>Second</c> hold the name's offset and length in the path's text.
+    /// </summary>
     Member,
 
     /// <summary>A JSONPath step that selects an array element. The <c>First</c> field holds the array index; a negative index counts from the end.</summary>
@@ -12,7 +14,9 @@ internal enum PathNodeKind : byte
     /// <summary>A JSONPath step that selects several members or elements. The <c>First</c> field is the index of the first selector in its list.</summary>
     Union,
 
-    /// <summary>A JSONPath step that selects an array slice. The fields <c>First</c>, <c>Second</c> and <c>Number</c> hold its start, exclusive end and stride.</summary>
+    /// <summary>
+    /// A JSONPath step that selects an array slice. The fields <c>First</c>, <c>Second</c> and <c>Number</c> hold its start, exclusive end and stride.
+    /// </summary>
     Slice,
 
     /// <summary>A JSONPath wildcard step, which selects all elements of an array or all members of an object.</summary>
@@ -33,7 +37,9 @@ internal enum PathNodeKind : byte
     /// <summary>A JSONPath filter's existence test, which is true if its operand has a value. The <c>First</c> field is the operand's index.</summary>
     Exists,
 
-    /// <summary>A JSONPath filter's equality test. As in all comparisons, the fields <c>First</c> and <c>Second</c> are the indexes of the two operands.</summary>
+    /// <summary>
+    /// A JSONPath filter's equality test. As in all comparisons, the fields <c>First</c> and <c>Second</c> are the indexes of the two operands.
+    /// </summary>
     Equal,
     NotEqual,
     Less,
@@ -42,13 +48,20 @@ internal enum PathNodeKind : byte
     GreaterOrEqual,
     Like,
 
-    /// <summary>A JSONPath filter operand that is a path from the value being tested (<c>@</c>). The <c>First</c> field is the index of the path's first step.</summary>
+    /// <summary>
+    /// A JSONPath filter operand that is a path from the value being tested (<c>@</c>). The <c>First</c> field is the index of the path's first step.
+    /// </summary>
     FromCurrent,
 
-    /// <summary>A JSONPath filter operand that is a path from the document's root (<c>$</c>). The <c>First</c> field is the index of the path's first step.</summary>
+    /// <summary>
+    /// A JSONPath filter operand that is a path from the document's root (<c>$</c>). The <c>First</c> field is the index of the path's first step.
+    /// </summary>
     FromRoot,
 
-    /// <summary>A string literal in a JSONPath filter. As for a <see cref="Member"/> step, the fields <c>First</c> and <c>Second</c> hold its offset and length in the path's text.</summary>
+    /// <summary>
+    /// A string literal in a JSONPath filter. As for a <see cref="Member"/> step, the fields <c>First</c> and <c>Second</c> hold its offset and length in the
+    /// path's text.
+    /// </summary>
     Text,
 
     /// <summary>An integer literal in a JSONPath filter. Its value is in the <c>Number</c> field.</summary>

@@ -3,7 +3,10 @@ using System.Text.Unicode;
 
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
-/// <summary>Parses the segments of a JSON path into syntax tree nodes; <see cref="FilterParser"/> parses the filter conditions. Whitespace is allowed between tokens. Quoted names are unescaped in place.</summary>
+/// <summary>
+/// Parses the segments of a JSON path into syntax tree nodes; <see cref="FilterParser"/> parses the filter conditions. Whitespace is allowed between tokens.
+/// Quoted names are unescaped in place.
+/// </summary>
 internal ref struct PathParser(JsonPath path, Span<byte> text)
 {
     private const string ExpectedStep = "expected one of the following: <string>, '*'";

@@ -41,7 +41,10 @@ internal sealed class CharacterSet
         ? rune => IsInRanges(ranges, rune.Value)
         : null;
 
-    /// <summary>Returns a test for a Unicode general category such as <c>Lu</c>, or for all categories that start with a letter such as <c>L</c>; null if the name is unknown.</summary>
+    /// <summary>
+    /// Returns a test for a Unicode general category such as <c>Lu</c>, or for all categories that start with a letter such as <c>L</c>; null if the name is
+    /// unknown.
+    /// </summary>
     public static Predicate<Rune>? OfCategory(string name)
     {
         int categories = 0;

@@ -204,7 +204,9 @@ internal sealed class PatternCompiler(string pattern, int statesMax)
         return int.TryParse(bounds[0], NumberStyles.None, CultureInfo.InvariantCulture, out least) && (most >= least || bounds[^1].Length == 0);
     }
 
-    /// <summary>Compiles a regular expression quantifier such as {2,5} by repeating the automaton states of its operand, which begin at <paramref name="start"/>.</summary>
+    /// <summary>
+    /// Compiles a regular expression quantifier such as {2,5} by repeating the automaton states of its operand, which begin at <paramref name="start"/>.
+    /// </summary>
     private void Repeat(int start, int least, int? most)
     {
         List<PatternState> atom = _states[start..];

@@ -2,8 +2,14 @@ using System.Text;
 
 namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 
-/// <summary>Matches a regular expression by simulating its NFA, tracking all possible states at once. Each character of the text visits each state at most once, and each visit is charged to the JSON path's work budget.</summary>
-/// <remarks>.NET's regular expression engines are not used because only a timeout can stop them, so the same command could succeed on one server and fail on another. Even the non-backtracking engine takes seconds for <c>(a{1,20}){20}b</c> on 600 characters.</remarks>
+/// <summary>
+/// Matches a regular expression by simulating its NFA, tracking all possible states at once. Each character of the text visits each state at most once, and
+/// each visit is charged to the JSON path's work budget.
+/// </summary>
+/// <remarks>
+/// .NET's regular expression engines are not used because only a timeout can stop them, so the same command could succeed on one server and fail on another.
+/// Even the non-backtracking engine takes seconds for <c>(a{1,20}){20}b</c> on 600 characters.
+/// </remarks>
 internal sealed class PatternMatcher(JsonPathStepBudget budget)
 {
     private int[] _pending = [];

@@ -22,7 +22,9 @@ internal sealed class RegexPatternCache(JsonPathStepBudget budget)
     private readonly List<CachedRegex> _patterns = [];
     private readonly PatternMatcher _matcher = new(budget);
 
-    /// <summary>The number of regular expressions at the front of the cache whose compilation cost has already been charged to the current command's budget.</summary>
+    /// <summary>
+    /// The number of regular expressions at the front of the cache whose compilation cost has already been charged to the current command's budget.
+    /// </summary>
     private int _paid;
 
     public void Begin() => _paid = 0;

@@ -109,7 +109,8 @@ internal sealed class RegexSyntaxReader(string text)
         List<Predicate<Rune>> members = [];
         do
         {
-            // Reject the set operators for regex character classes, such as intersection and difference. They are not supported and must not be read as literal characters.
+            // Reject the set operators for regex character classes, such as intersection and difference. They are not supported and must not be read as literal
+            // characters.
             if (depth > NestingMax || Rest is ['&', '&', ..] or ['-', '-', ..] or ['~', '~', ..])
             {
                 Fail();
